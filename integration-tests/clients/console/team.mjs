@@ -267,6 +267,42 @@ await play({
     assert.deepEqual([await read('dev', 'hosts'), await read('dev', 'mail.port'), await read('test', 'hosts')], ['a,b,c', '25', 'x,b,c']);
   },
 
+  async 'a shared change is undone by someone who may write it, and others see where'() {
+    const revision = await put('config/application,prod/cache.host', 'elsewhere');
+    await put('config/application,prod/cache.port', '1');
+    await open('history-of/config/payments,prod');
+    const entry = main.getByRole('listitem').filter({hasText: `Revision ${revision}`});
+    await see('Someone who may write it can undo this change', entry);
+    assert.equal(await button(/^Undo/, entry).count(), 0);
+    await look('team-shared-change');
+    await become('root');
+    await open('history-of/config/payments,prod');
+    await button(`Undo revision ${revision}`).click();
+    await see('cache.host', plan());
+    await look('team-shared-undo');
+    await confirm('Undo');
+    assert.equal(await read('prod', 'cache'), '1');
+    await clear('config/application,prod');
+  },
+
+  async 'an unknown profile gets a warning, and a draft of all applications reaches the inbox'() {
+    await open('properties/config/payments,prdo');
+    await see('payments has no profile prdo; the known profiles are prod, dev', main);
+    await look('team-unknown-profile');
+    await call('holdfast/rollout/create', {name: 'wide', target: 'config/', changes: {changes: ['payments,prod/wide', 'payments,prdo/wide', 'vault/wide']
+      .map(key => ({key: btoa(`config/${key}`), put: {value: btoa('1')}}))}});
+    await become('avi');
+    await link('Inbox 1').click();
+    await see('config/payments,prod/', main);
+    await link('wide').click();
+    await see('payments has no profile prdo', main);
+    await button('Approve', main).waitFor();
+    await look('team-wide-draft');
+    assert.doesNotMatch(await page.content(), /vault/);
+    await link('payments').first().click();
+    await link('wide').waitFor();
+  },
+
   async 'a user changes their password'() {
     await link('Access').click();
     await button('Change my password').click();

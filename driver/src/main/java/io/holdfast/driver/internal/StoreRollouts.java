@@ -141,7 +141,15 @@ final class StoreRollouts implements Rollouts {
 
   @Override
   public List<Rollout> list(String target) {
-    RolloutListRequest request = RolloutListRequest.newBuilder().setTarget(target).build();
+    return list(RolloutListRequest.newBuilder().setTarget(target).build());
+  }
+
+  @Override
+  public List<Rollout> listReaching(String target) {
+    return list(RolloutListRequest.newBuilder().setTarget(target).setReaching(true).build());
+  }
+
+  private List<Rollout> list(RolloutListRequest request) {
     return calls
         .read("rollouts.list", RolloutsGrpc.getListMethod(), request)
         .getRolloutsList()

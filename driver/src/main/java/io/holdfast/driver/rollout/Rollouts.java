@@ -71,6 +71,14 @@ public interface Rollouts {
   /** Returns the rollouts of a target, newest first; an empty {@code target} selects all. */
   List<Rollout> list(String target);
 
+  /**
+   * Like {@link #list}, but also with the rollouts of shared layers and of wider targets that reach
+   * this application. A member of an earlier release leaves those out.
+   */
+  default List<Rollout> listReaching(String target) {
+    return list(target);
+  }
+
   /** Returns the changes of a draft; {@code reveal} includes the values of secrets. */
   List<KeyDiff> diff(String name, boolean reveal);
 

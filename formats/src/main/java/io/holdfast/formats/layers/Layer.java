@@ -35,6 +35,11 @@ public record Layer(String root, String application, Optional<String> profile) {
     return start < 0 ? Optional.empty() : of(key, key.substring(0, start) + DEFAULT_ROOT);
   }
 
+  /** The layer under a root if one is given and the key is there, or else the default one. */
+  public static Optional<Layer> of(String key, Optional<String> root) {
+    return root.flatMap(given -> of(key, given)).or(() -> of(key));
+  }
+
   /** The layer of a key or folder under a given root. */
   public static Optional<Layer> of(String key, String root) {
     String folder = ProfileLayers.asFolder(root);

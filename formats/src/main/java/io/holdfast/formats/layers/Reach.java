@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -68,5 +69,18 @@ public record Reach(Set<String> layers) {
   public List<String> readers() {
     List<String> folders = owners().stream().map(ApplicationKeys::readers).distinct().toList();
     return folders.contains("") || folders.size() > FOLDERS_MAX ? List.of("") : folders;
+  }
+
+  /** Selects the names of the applications whose instances are among the {@link #readers}. */
+  public Predicate<String> readerFilter() {
+    List<String> folders = readers();
+    return application -> folders.stream().anyMatch((application + "/")::startsWith);
+  }
+
+  /** False if no instance can be reached by both. */
+  public boolean mayShareInstancesWith(Reach other) {
+    Set<ApplicationKeys> own = owners();
+    return own.stream().anyMatch(ApplicationKeys::isShared)
+        || other.owners().stream().anyMatch(one -> one.isShared() || own.contains(one));
   }
 }

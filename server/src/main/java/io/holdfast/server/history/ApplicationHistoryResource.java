@@ -54,6 +54,8 @@ public class ApplicationHistoryResource {
       String message,
       @Schema(description = "Such as a rollout, or the end of a lease.") String origin,
       @Schema(description = "The first 20 keys whose value changed.") List<String> keys,
+      @Schema(description = "The layers that it changed, which may be shared ones.")
+          List<String> layers,
       List<Plan.Profile> profiles,
       @Schema(description = "Such as a document that became invalid.") List<String> problems) {}
 
@@ -63,7 +65,11 @@ public class ApplicationHistoryResource {
       @Schema(description = "For a batch or a draft. It includes the values of secrets.")
           List<BatchResource.Change> changes,
       List<Plan.Profile> profiles,
-      @Schema(description = "What is not rolled back, and why.") List<String> notes) {}
+      @Schema(description = "What is not rolled back, and why.") List<String> notes,
+      @Schema(
+              description =
+                  "Only with undo, if later revisions have changed the same layers: the keys whose later change is reverted too.")
+          List<String> changedLater) {}
 
   @Inject Exchange exchange;
 
@@ -113,6 +119,12 @@ public class ApplicationHistoryResource {
           @DefaultValue("false")
           @Parameter(description = "With profile: restore only its own layer.")
           boolean layerOnly,
+      @QueryParam("undo")
+          @DefaultValue("false")
+          @Parameter(
+              description =
+                  "Take back only this revision, also in the shared layers that the caller may write.")
+          boolean undo,
       @QueryParam("reveal") @DefaultValue("false") @Parameter(description = REVEAL)
           boolean reveal) {
     RollbackRequest request =
@@ -120,6 +132,7 @@ public class ApplicationHistoryResource {
             .setScope(scope(prefix, application, profile))
             .setRevision(revision)
             .setLayerOnly(layerOnly)
+            .setUndo(undo)
             .setReveal(reveal)
             .build();
     return exchange
@@ -146,6 +159,7 @@ public class ApplicationHistoryResource {
         emptyToNull(entry.getMessage()),
         emptyToNull(entry.getOrigin()),
         List.copyOf(entry.getKeysList()),
+        List.copyOf(entry.getLayersList()),
         Plan.Application.of(entry.getChanges()).profiles(),
         List.copyOf(entry.getChanges().getProblemsList()));
   }
@@ -167,7 +181,10 @@ public class ApplicationHistoryResource {
         plan.getHeader().getRevision(),
         changes.stream().map(ApplicationHistoryResource::change).toList(),
         Plan.Application.of(plan.getChanges()).profiles(),
-        List.copyOf(plan.getNotesList()));
+        List.copyOf(plan.getNotesList()),
+        plan.getLayersChangedLater()
+            ? plan.getKeysChangedLaterList().stream().map(ByteString::toStringUtf8).toList()
+            : null);
   }
 
   private static BatchResource.Change change(KeyChange change) {

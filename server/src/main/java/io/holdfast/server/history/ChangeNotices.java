@@ -2,9 +2,12 @@ package io.holdfast.server.history;
 
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.auth.Caller;
 import io.holdfast.server.input.Webhook;
-import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.mvcc.Key;
@@ -18,47 +21,71 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** Reports each entry of the undo log, which outlasts a compaction. */
-record ChangeNotices(MemberContext member) implements Notice.Source {
+record ChangeNotices(FeatureContext context) implements Notice.Source {
+  private static final long COMPARED_BYTES_MAX = 16 << 20;
+
   @Override
   public void scan(
       PinnedView view,
       long fromRevision,
-      Predicate<ApplicationKeys> wanted,
+      Optional<ApplicationKeys> audience,
       Consumer<Notice.Candidate> found) {
     for (Key layer : table().layersChangedSince(fromRevision)) {
-      if (RecordKeys.contains(Key.of(ownerOf(layer).root()).bytes())
-          || !wanted.test(ownerOf(layer))) {
+      ApplicationKeys owner = Reach.ownerOf(layer.toString());
+      ApplicationKeys told = audience.orElse(owner);
+      if (RecordKeys.contains(Key.of(owner.root()).bytes()) || !told.owners().contains(owner)) {
         continue;
       }
+      String subject = layer + (told.equals(owner) ? "" : " " + told.target());
       Consumer<UndoEntry> offer =
           entry -> {
             long revision = entry.firstRevision();
             if (revision >= fromRevision && revision <= view.revision()) {
               found.accept(
-                  new Notice.Candidate(revision, layer.toString(), () -> describe(layer, entry)));
+                  new Notice.Candidate(revision, subject, () -> describe(layer, entry, told)));
             }
           };
       table().forEachEntry(layer, offer);
       // One notice stands for all entries that were evicted or purged.
       long floor = table().floor(layer);
       offer.accept(
-          new UndoEntry(floor, floor, "", Annotation.NONE.at(member.environment().wallMillis())));
+          new UndoEntry(
+              floor, floor, "", Annotation.NONE.at(context.member().environment().wallMillis())));
     }
   }
 
   private UndoTable table() {
-    return member.applier().undo().table();
+    return context.member().applier().undo().table();
   }
 
-  private static ApplicationKeys ownerOf(Key layer) {
-    return ApplicationKeys.of(layer.toString()).withoutProfile();
+  /**
+   * Whether the change of a shared layer is in an application's history, which it is not if the
+   * application overrides it. If that cannot be decided, it is reported.
+   */
+  private boolean reaches(PinnedView view, String layer, long revision, ApplicationKeys told) {
+    if (context
+        .directory(view, Caller.CLUSTER)
+        .layersReaching(told, Reach.of(List.of(layer)))
+        .isEmpty()) {
+      return false;
+    }
+    Scope scope = new Scope(told.root(), told.application(), Reach.profileOf(layer));
+    try {
+      return WorkMeter.run(
+          COMPARED_BYTES_MAX,
+          (bytes, steps) -> {},
+          () ->
+              new Listing(new HistoryReader(context, view, Caller.CLUSTER), scope, true)
+                  .mayList(revision));
+    } catch (WorkMeter.Exceeded tooLarge) {
+      return true;
+    }
   }
 
-  private Optional<Notice> describe(Key layer, UndoEntry entry) {
-    PinnedView view = PinnedView.of(member.store());
+  private Optional<Notice> describe(Key layer, UndoEntry entry, ApplicationKeys told) {
+    PinnedView view = PinnedView.of(context.member().store());
     long revision = entry.firstRevision();
     Set<String> names = new TreeSet<>();
     table()
@@ -84,15 +111,17 @@ record ChangeNotices(MemberContext member) implements Notice.Source {
               }
             });
     boolean lost = table().floor(layer) >= revision;
-    if (names.isEmpty() && !lost) {
+    String prefix = layer.toString();
+    if ((names.isEmpty() && !lost)
+        || !(told.isOwn(prefix) || reaches(view, prefix, revision, told))) {
       return Optional.empty();
     }
     Annotation note = entry.annotation();
-    String prefix = layer.toString();
+    String page = told.layer(Reach.profileOf(prefix).orElse(""));
     return Optional.of(
         new Notice(
             Webhook.CHANGED,
-            ownerOf(layer),
+            told,
             List.of(prefix),
             "",
             entry.user(),
@@ -100,6 +129,6 @@ record ChangeNotices(MemberContext member) implements Notice.Source {
             note.message(),
             lost ? "the history no longer has the changes up to this revision" : note.origin(),
             note.timeMillis(),
-            "history-of/" + prefix.substring(0, prefix.length() - 1)));
+            "history-of/" + page.substring(0, page.length() - 1)));
   }
 }

@@ -14,7 +14,7 @@ public final class HistoryFeature implements GrpcFeature {
   @Override
   public void install(FeatureContext context) {
     context.add(BindableService.class, new HistoryGrpcService(context));
-    context.add(Notice.Source.class, new ChangeNotices(context.member()));
+    context.add(Notice.Source.class, new ChangeNotices(context));
   }
 
   @Override

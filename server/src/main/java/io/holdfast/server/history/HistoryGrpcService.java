@@ -27,7 +27,6 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.usecase.AuthChanges;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.undo.RecordedLayers;
 import java.util.Optional;
@@ -77,8 +76,14 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
           return read(
               CompletableFuture.completedStage(null),
               reader ->
-                  new Restoration(reader, scope, request.getRevision())
-                      .plan(request.getLayerOnly(), request.getReveal()));
+                  request.getUndo()
+                      ? Restoration.undo(reader, scope, request.getRevision(), request.getReveal())
+                      : Restoration.rollBack(
+                          reader,
+                          scope,
+                          request.getRevision(),
+                          request.getLayerOnly(),
+                          request.getReveal()));
         },
         (header, plan) -> plan.setHeader(header).build());
   }
@@ -87,7 +92,7 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
       CompletionStage<Void> ready, Function<HistoryReader, T> work) {
     Caller caller = Credential.current().caller();
     Optional<ResponseMemory> memory = CallMemory.ofResponse();
-    PlanService plans = context.useCases().extensions().get(PlanService.class);
+
     return ready.thenCompose(
         done ->
             context
@@ -99,7 +104,7 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
                     store ->
                         new Response<>(
                             member.header(store.revision()),
-                            work.apply(new HistoryReader(member, store, caller, plans)))));
+                            work.apply(new HistoryReader(context, store, caller)))));
   }
 
   @Override

@@ -10,9 +10,11 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
@@ -46,17 +48,20 @@ final class HistoryReader {
   private final AuthState auth;
   private final Caller caller;
   private final PlanService plans;
+  private final ApplicationDirectory directory;
   private final Map<String, Long> hidden = new HashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
-  HistoryReader(MemberContext member, StoreView store, Caller caller, PlanService plans) {
+  HistoryReader(FeatureContext context, StoreView store, Caller caller) {
+    MemberContext member = context.member();
+    this.directory = context.directory(store, caller);
     this.store = store;
     this.versions = member.store();
     this.table = member.applier().undo().table();
     this.recording = member.applier().members().featureLevel().includes(FeatureLevel.HISTORY);
     this.auth = member.applier().auth();
     this.caller = caller;
-    this.plans = plans;
+    this.plans = context.useCases().extensions().get(PlanService.class);
   }
 
   StoreView store() {
@@ -75,6 +80,18 @@ final class HistoryReader {
 
   List<String> notes() {
     return List.copyOf(notes);
+  }
+
+  void noteUnknownProfile(Scope scope) {
+    directory
+        .unknownProfiles()
+        .ofRead(scope.keys(), scope.profile().stream().toList())
+        .forEach(this::note);
+  }
+
+  boolean mayWriteSome(String layer) {
+    return auth.isUnrestricted(caller)
+        || auth.allowsSome(caller, KeyRange.prefix(layer), AccessKind.WRITE);
   }
 
   boolean mayRead(String prefix) {
@@ -112,6 +129,13 @@ final class HistoryReader {
       table.layersOf(Key.of(scope.keys().target())).forEach(layer -> add.accept(layer.bytes()));
     }
     layers.removeIf(layer -> !mayRead(layer));
+    return layers;
+  }
+
+  /** The same for all layers that the scope reads, with the shared ones. */
+  SortedSet<String> layersReadBy(Scope scope) {
+    SortedSet<String> layers = new TreeSet<>();
+    scope.owners().forEach(owner -> layers.addAll(layersOf(owner)));
     return layers;
   }
 

@@ -58,8 +58,8 @@ final class Listing {
           "changes under this prefix are not recorded; root can start that with holdfast config"
               + " record-history PREFIX");
     }
-    layers.addAll(reader.layersOf(scope));
-    scope.shared().map(reader::layersOf).ifPresent(layers::addAll);
+    layers.addAll(reader.layersReadBy(scope));
+    reader.noteUnknownProfile(scope);
     if (scope.profile().isEmpty() && !reader.mayRead(scope.keys().profilesPrefix())) {
       reader.note("the layers of profiles that you may not read are left out");
     }
@@ -98,6 +98,21 @@ final class Listing {
     return page.addAllNotes(reader.notes());
   }
 
+  /** False if it is certain that the history leaves a revision out. Use instead of a page. */
+  boolean mayList(long revision) {
+    layers.addAll(reader.layersReadBy(scope));
+    KeyVersions state = new KeyVersions(reader.store(), layers);
+    for (Map.Entry<Long, Map<String, UndoEntry>> change : byRevision().entrySet()) {
+      if (change.getKey() == revision) {
+        return undo(state, revision, change.getValue()).isPresent() || !reader.notes().isEmpty();
+      } else if (change.getKey() < revision) {
+        break;
+      }
+      change.getValue().forEach((layer, one) -> state.undo(reader.table(), layer, one, key -> {}));
+    }
+    return true;
+  }
+
   /** The entries of each layer, the newest revision first. */
   private SortedMap<Long, Map<String, UndoEntry>> byRevision() {
     SortedMap<Long, Map<String, UndoEntry>> changes = new TreeMap<>(Comparator.reverseOrder());
@@ -126,7 +141,7 @@ final class Listing {
               Plan.Application changes = compare(revision, state.values(), after);
               comparedBytes += held * Math.max(1, changes.profiles().size());
               return isListed(changes, keys)
-                  ? Optional.of(entry(revision, entries.values().iterator().next(), keys, changes))
+                  ? Optional.of(entry(revision, entries, keys, changes))
                   : Optional.empty();
             });
     long bytes = entry.map(HistoryEntry::getSerializedSize).orElse(0);
@@ -197,9 +212,14 @@ final class Listing {
   }
 
   private static HistoryEntry entry(
-      long revision, UndoEntry entry, SortedSet<Octets> keys, Plan.Application changes) {
+      long revision,
+      Map<String, UndoEntry> byLayer,
+      SortedSet<Octets> keys,
+      Plan.Application changes) {
+    UndoEntry entry = byLayer.values().iterator().next();
     return HistoryEntry.newBuilder()
         .setRevision(revision)
+        .addAllLayers(byLayer.keySet())
         .setTimeMillis(entry.annotation().timeMillis())
         .setUser(entry.user())
         .setMessage(entry.annotation().message())

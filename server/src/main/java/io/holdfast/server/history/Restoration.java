@@ -6,17 +6,19 @@ import io.holdfast.api.holdfastpb.RollbackResponse;
 import io.holdfast.api.holdfastpb.RollbackStep;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.grpc.PlanMessages;
 import io.holdfast.server.service.Plan;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,23 +43,109 @@ final class Restoration {
 
   private final SortedMap<Octets, StoredValue> now;
 
-  Restoration(HistoryReader reader, Scope scope, long revision) {
+  private Restoration(HistoryReader reader, Scope scope, long revision) {
     this.reader = reader;
     this.scope = scope;
     this.revision = revision;
     this.layers = Layers.under(scope.root());
-    reader.checkReadable(scope.keys().target());
-    reader.checkReadable(scope.profile().isEmpty() ? scope.keys().profilesPrefix() : scope.layer());
     if (revision > reader.store().revision()) {
       throw EtcdError.FUTURE_REVISION.asException();
     }
-    NavigableSet<String> read = new TreeSet<>(reader.layersOf(scope.allProfiles()));
-    scope.allProfiles().shared().map(reader::layersOf).ifPresent(read::addAll);
-    this.present = new KeyVersions(reader.store(), read);
+    reader.noteUnknownProfile(scope);
+    this.present = new KeyVersions(reader.store(), reader.layersReadBy(scope.allProfiles()));
     this.now = present.values();
   }
 
-  RollbackResponse.Builder plan(boolean layerOnly, boolean reveal) {
+  /** Restores the application's own layers. */
+  static RollbackResponse.Builder rollBack(
+      HistoryReader reader, Scope scope, long revision, boolean layerOnly, boolean reveal) {
+    reader.checkReadable(scope.keys().target());
+    reader.checkReadable(scope.profile().isEmpty() ? scope.keys().profilesPrefix() : scope.layer());
+    return new Restoration(reader, scope, revision).plan(layerOnly, reveal);
+  }
+
+  /** Takes back what one revision did to the layers that the scope reads, also the shared ones. */
+  static RollbackResponse.Builder undo(
+      HistoryReader reader, Scope scope, long revision, boolean reveal) {
+    reader.checkReadable(scope.layer());
+    return new Restoration(reader, scope, revision).planUndo(reveal);
+  }
+
+  private RollbackResponse.Builder planUndo(boolean reveal) {
+    SortedMap<Octets, StoredValue> earlier = new TreeMap<>(now);
+    SortedMap<Octets, StoredValue> later = new TreeMap<>(now);
+    for (String layer : undoableLayers()) {
+      replace(earlier, layer, revision - 1);
+      replace(later, layer, revision);
+    }
+    KeyUpdate back = KeyUpdate.replacing(now, earlier, layers);
+    Map<Octets, Optional<StoredValue>> since = KeyUpdate.replacing(now, later, layers).changes();
+    if (since.isEmpty()) {
+      return response(back.steps(), back, earlier, reveal);
+    }
+    // The keys that only later revisions changed stay as they are.
+    SortedMap<Octets, Optional<StoredValue>> writes = new TreeMap<>(back.changes());
+    writes
+        .keySet()
+        .removeIf(key -> since.containsKey(key) && isSame(since.get(key), writes.get(key)));
+    SortedMap<Octets, StoredValue> target = new TreeMap<>(now);
+    writes.forEach((key, value) -> target.compute(key, (same, former) -> value.orElse(null)));
+    RollbackResponse.Builder response =
+        response(writes.isEmpty() ? List.of() : List.of(writes), back, target, reveal)
+            .clearConflicts()
+            .setLayersChangedLater(true);
+    writes.keySet().stream()
+        .filter(
+            key ->
+                since.containsKey(key)
+                    && !isSame(since.get(key), Optional.ofNullable(now.get(key))))
+        .forEach(key -> response.addKeysChangedLater(ByteString.copyFrom(key.toByteArray())));
+    return response;
+  }
+
+  private static boolean isSame(Optional<StoredValue> one, Optional<StoredValue> other) {
+    return one.isPresent() && other.isPresent()
+        ? one.get().sameAs(other.get())
+        : one.isEmpty() && other.isEmpty();
+  }
+
+  /** Those that the revision changed. It notes the shared ones that the caller may not write. */
+  private List<String> undoableLayers() {
+    List<String> undoable = new ArrayList<>();
+    for (String layer : reader.layersReadBy(scope)) {
+      if (reader.entriesOf(layer).stream().noneMatch(one -> one.firstRevision() == revision)) {
+        if (reader.floor(layer) >= revision) {
+          reader.note("the history of " + layer + " no longer has revision " + revision);
+        }
+      } else if (scope.keys().isOwn(layer) || reader.mayWriteSome(layer)) {
+        undoable.add(layer);
+      } else {
+        reader.note(howToRestore(layer, revision - 1));
+      }
+    }
+    return undoable;
+  }
+
+  private void replace(SortedMap<Octets, StoredValue> keys, String layer, long at) {
+    Scope owner =
+        new Scope(scope.root(), Reach.ownerOf(layer).application(), Reach.profileOf(layer));
+    SortedMap<Octets, StoredValue> past =
+        restored(reader.at(at, owner, new TreeSet<>(List.of(layer)), false), List.of(layer));
+    KeyVersions.within(keys, layer).clear();
+    keys.putAll(KeyVersions.within(past, layer));
+  }
+
+  private String howToRestore(String shared, long at) {
+    return shared
+        + " is shared by all applications; someone who may write it can restore it with: holdfast config rollback "
+        + Reach.ownerOf(shared).application()
+        + " "
+        + at
+        + Reach.profileOf(shared).map(name -> " --profile " + name + " --layer-only").orElse("")
+        + (scope.root().equals(Layer.DEFAULT_ROOT) ? "" : " --prefix '" + scope.root() + "'");
+  }
+
+  private RollbackResponse.Builder plan(boolean layerOnly, boolean reveal) {
     SortedMap<Octets, StoredValue> target;
     if (scope.profile().isEmpty()) {
       target = restored(reader.layersOf(scope));
@@ -67,15 +155,23 @@ final class Restoration {
     } else {
       target = forProfile(scope.profile().get(), restored(reader.layersOf(scope)));
     }
-    scope
-        .shared()
-        .ifPresent(shared -> reader.layersOf(shared).forEach(layer -> noteChanges(shared, layer)));
+    scope.owners().stream()
+        .skip(1)
+        .forEach(shared -> reader.layersOf(shared).forEach(layer -> noteChanges(shared, layer)));
     KeyUpdate update = KeyUpdate.replacing(own(now), own(target), layers);
+    return response(update.steps(), update, target, reveal);
+  }
+
+  private RollbackResponse.Builder response(
+      List<SortedMap<Octets, Optional<StoredValue>>> steps,
+      KeyUpdate update,
+      SortedMap<Octets, StoredValue> target,
+      boolean reveal) {
     update.notes().forEach(reader::note);
     Plan plan = reader.plan(scope, now, target, reveal);
     plan.notes().forEach(reader::note);
     return RollbackResponse.newBuilder()
-        .addAllSteps(update.steps().stream().map(this::step).toList())
+        .addAllSteps(steps.stream().map(this::step).toList())
         .setConflicts(update.describeConflicts())
         .setChanges(PlanMessages.application(HistoryReader.applicationOf(scope, plan)))
         .addAllNotes(reader.notes());
@@ -87,9 +183,12 @@ final class Restoration {
     return own;
   }
 
-  /** The present keys with some layers as they were. Leased keys are neither made nor removed. */
   private SortedMap<Octets, StoredValue> restored(SortedSet<String> restored) {
-    KeyVersions past = reader.at(revision, scope, restored, scope.profile().isEmpty());
+    return restored(reader.at(revision, scope, restored, scope.profile().isEmpty()), restored);
+  }
+
+  /** The present keys with some layers as they were. Leased keys are neither made nor removed. */
+  private SortedMap<Octets, StoredValue> restored(KeyVersions past, Collection<String> restored) {
     SortedMap<Octets, StoredValue> target = new TreeMap<>(now);
     restored.forEach(layer -> KeyVersions.within(target, layer).clear());
     target.putAll(past.values());
@@ -167,6 +266,9 @@ final class Restoration {
       if (!changed.isEmpty()) {
         reader.note(
             "changed since revision " + revision + ", and not rolled back: " + named(changed));
+        if (!owner.equals(scope)) {
+          reader.note(howToRestore(layer, revision));
+        }
       }
     } catch (StoreException refusal) {
       if (refusal.error() != EtcdError.HISTORY_UNAVAILABLE) {

@@ -1,7 +1,7 @@
 package io.holdfast.server.history;
 
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.formats.layers.Layer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,9 +19,11 @@ record Scope(String root, String application, Optional<String> profile) {
     return keys().layer(profile.orElse(""));
   }
 
-  /** Empty for the shared layers themselves. */
-  Optional<Scope> shared() {
-    return Optional.of(new Scope(root, Layer.SHARED, profile)).filter(one -> !equals(one));
+  /** Those whose layers it reads: itself, and then the shared ones. */
+  List<Scope> owners() {
+    return keys().owners().stream()
+        .map(one -> new Scope(root, one.application(), profile))
+        .toList();
   }
 
   Scope allProfiles() {

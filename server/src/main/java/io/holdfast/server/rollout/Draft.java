@@ -9,6 +9,7 @@ import java.util.List;
  * @param author empty without authentication
  * @param authorSubject see {@link Identity#subject}
  * @param bytes of the keys, and of the values before and after
+ * @param reached the layers of applications that it changes, if its target is a folder above them
  * @param approver empty until it is approved
  * @param approverRoles the roles that the rules required of the approver
  */
@@ -22,6 +23,7 @@ public record Draft(
     long bytes,
     int parts,
     List<String> layers,
+    List<String> reached,
     String approver,
     List<String> approverRoles,
     Signature approval,
@@ -47,6 +49,7 @@ public record Draft(
         bytes,
         parts,
         layers,
+        reached,
         user,
         roles,
         signature,
@@ -70,10 +73,29 @@ public record Draft(
         bytes,
         parts,
         layers,
+        reached,
         "",
         List.of(),
         Signature.NONE,
         by);
+  }
+
+  public Draft reaching(List<String> others) {
+    return new Draft(
+        id,
+        message,
+        author,
+        authorSubject,
+        createdMillis,
+        keys,
+        bytes,
+        parts,
+        layers,
+        others,
+        approver,
+        approverRoles,
+        approval,
+        rejection);
   }
 
   public Identity writtenBy() {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
@@ -121,8 +122,11 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
 
   /** An alert blocks the rollouts that it would abort. */
   public boolean blocks(Rollout rollout) {
-    return ApplicationKeys.of(layer).withoutProfile().equals(rollout.place())
-        && rollout.meets(List.of(layer))
-        && (onlyLayers.isEmpty() || onlyLayers.containsAll(rollout.draft().layers()));
+    ApplicationKeys owner = Reach.ownerOf(layer);
+    return rollout.meets(List.of(layer))
+        && (onlyLayers.isEmpty()
+            || rollout.reach().layers().stream()
+                .filter(owner::isOwn)
+                .allMatch(onlyLayers::contains));
   }
 }

@@ -1,14 +1,17 @@
 package io.holdfast.server.rollout;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Turn;
-import java.util.Collections;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A draft and what has become of it. It is stored as JSON, so the names of the components, also of
@@ -82,11 +85,33 @@ public record Rollout(
     return place().environmentOf(draft.layers());
   }
 
+  /** Whom its changes can reach. */
+  public Reach reach() {
+    return Reach.of(Stream.concat(draft.reached().stream(), draft.layers().stream()).toList());
+  }
+
+  /** Whether its target is a folder above the applications that it changes. */
+  public boolean isWide() {
+    return !draft.reached().isEmpty();
+  }
+
+  /** What the layers of the applications that it changes start with. */
+  public String root() {
+    return ApplicationKeys.of(isWide() ? draft.reached().get(0) : target).root();
+  }
+
+  /** The layer that one of its keys is in. */
+  public String layerOf(String key) {
+    return Layer.of(key)
+        .filter(any -> isWide())
+        .map(Layer::prefix)
+        .or(() -> place().layerOf(key))
+        .orElse(target);
+  }
+
   /** Whether it has an environment in common with these layers. The base layer is part of all. */
-  public boolean meets(List<String> layers) {
-    return layers.contains(target)
-        || draft.layers().contains(target)
-        || !Collections.disjoint(layers, draft.layers());
+  public boolean meets(Collection<String> layers) {
+    return reach().meets(layers);
   }
 
   public boolean isActive() {

@@ -122,6 +122,7 @@ public final class RolloutJson {
       addDefault(tree.at("/rollout/draft"), "rejection", Rejection.NONE);
       addDefault(tree.at("/rollout/start"), "signature", Signature.NONE);
       addDefault(tree.at("/rollout/draft"), "authorSubject", "");
+      addDefault(tree.at("/rollout/draft"), "reached", List.of());
       addDefault(tree.at("/rollout/draft/approval"), "subject", "");
       addDefault(tree.at("/rollout/start/signature"), "subject", "");
       addDefault(tree.at("/rollout/run"), "options", Run.Options.NONE);

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout;
 
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.RestartRequest;
 import io.holdfast.formats.text.Octets;
@@ -14,7 +15,6 @@ import io.holdfast.server.rollout.machine.Instance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,11 +185,13 @@ public record RolloutReader(StoreView view) {
     List<Instance> instances = new ArrayList<>();
     Map<String, Integer> positions = new HashMap<>();
     Map<String, Long> revisions = new HashMap<>();
+    Reach reach = rollout.reach();
     forEach(
-        RolloutKeys.INSTANCES + rollout.place().readers(),
+        reach,
+        RolloutKeys.INSTANCES,
         pair ->
             RolloutJson.report(Key.of(pair.key()), pair.value())
-                .filter(one -> !Collections.disjoint(one.prefixes(), rollout.draft().layers()))
+                .filter(one -> reach.includes(one.prefixes()))
                 .ifPresent(
                     one -> {
                       if (!one.isEligible()
@@ -204,8 +206,12 @@ public record RolloutReader(StoreView view) {
   }
 
   public List<Assignment> assignments(Rollout rollout) {
-    return assignments(
-        Assignment.PREFIX + rollout.place().readers(), one -> one.run().equals(rollout.run().id()));
+    return rollout.reach().readers().stream()
+        .flatMap(
+            folder ->
+                assignments(Assignment.PREFIX + folder, one -> one.run().equals(rollout.run().id()))
+                    .stream())
+        .toList();
   }
 
   public List<Assignment> assignments(Instance instance) {
@@ -226,7 +232,8 @@ public record RolloutReader(StoreView view) {
   public List<RestartRequest> restartRequests(Rollout rollout) {
     List<RestartRequest> requests = new ArrayList<>();
     forEach(
-        Assignment.PREFIX + rollout.place().readers(),
+        rollout.reach(),
+        Assignment.PREFIX,
         pair ->
             RestartRequest.parse(text(pair.key()), text(pair.value()))
                 .filter(one -> one.run().equals(rollout.run().id()))
@@ -240,6 +247,11 @@ public record RolloutReader(StoreView view) {
     return keys(KeyRange.prefix(prefix)).stream()
         .map(pair -> text(pair.key()).substring(prefix.length()))
         .collect(Collectors.toSet());
+  }
+
+  /** Visits the keys that the instances within reach have under a prefix. */
+  private void forEach(Reach reach, String prefix, Consumer<KeyValue> visitor) {
+    reach.readers().forEach(folder -> forEach(prefix + folder, visitor));
   }
 
   private void forEach(String prefix, Consumer<KeyValue> visitor) {

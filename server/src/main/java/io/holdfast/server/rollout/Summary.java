@@ -1,6 +1,9 @@
 package io.holdfast.server.rollout;
 
+import io.holdfast.formats.layers.Reach;
 import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** What finds, counts and expires a record without reading it. */
 public record Summary(
@@ -8,6 +11,7 @@ public record Summary(
     long modRevision,
     String draftId,
     String target,
+    List<String> reached,
     String scope,
     Identity author,
     long bytes,
@@ -27,6 +31,7 @@ public record Summary(
         stored.modRevision(),
         one.draft().id(),
         one.target().intern(),
+        List.copyOf(one.draft().reached()),
         one.scope().intern(),
         new Identity(one.draft().author().intern(), one.draft().authorSubject().intern()),
         one.draft().bytes(),
@@ -35,6 +40,11 @@ public record Summary(
         one.run().options().restart(),
         one.isRestarting(),
         one.updatedMillis());
+  }
+
+  /** Includes all that its changes can reach. It does not tell the profiles of its target apart. */
+  public Reach reach() {
+    return Reach.of(Stream.concat(reached.stream(), Stream.of(target)).toList());
   }
 
   public boolean isActive() {

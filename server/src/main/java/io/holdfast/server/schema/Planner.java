@@ -85,6 +85,7 @@ public final class Planner {
     writes.forEach((owner, own) -> unexamined.put(owner, own.keySet()));
     schemaFree =
         steps.stream().allMatch(step -> step.keySet().stream().allMatch(this::isSchemaFree));
+    noteUnknownProfiles(writes.keySet());
     List<ApplicationKeys> reached =
         List.copyOf(reachedBy(writes.keySet()).tailMap(options.after(), false).values());
     for (int index = 0; index < reached.size(); index++) {
@@ -95,6 +96,21 @@ public final class Planner {
       add(place, () -> applied(place, writes));
     }
     return page(Optional.empty());
+  }
+
+  /** For the profiles that the request names, if it is about one application. */
+  private void noteUnknownProfiles(Set<ApplicationKeys> owners) {
+    Set<ApplicationKeys> asked =
+        new HashSet<>(options.applications().isEmpty() ? owners : reachedBy(owners).values());
+    if (asked.size() == 1) {
+      List<String> profiles = options.profiles().stream().flatMap(List::stream).toList();
+      directory.unknownProfiles().ofRead(asked.iterator().next(), profiles).forEach(this::note);
+    }
+  }
+
+  /** The warnings for profiles that only these writes name. */
+  public List<String> unknownProfiles(List<Map<Octets, Optional<StoredValue>>> steps) {
+    return directory.unknownProfiles().ofChanges(steps, this::layerOf);
   }
 
   /** What differs for one application between two given states of its layers. */

@@ -13,6 +13,7 @@ import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.schema.api.SchemasGrpcService;
 import io.holdfast.server.schema.usecase.Plans;
+import io.holdfast.server.schema.usecase.ProfileCheck;
 import io.holdfast.server.schema.usecase.SchemaCheck;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
 import io.holdfast.server.service.PlanService;
@@ -41,6 +42,7 @@ public final class SchemaFeature implements GrpcFeature {
             context.useCases().others(),
             Optional.empty());
     context.addCheck(WritePhase.VALIDATION, new SchemaCheck(context.replica(), cache));
+    context.addCheck(WritePhase.VALIDATION, new ProfileCheck(context));
     context.add(SchemaUseCases.class, schemas);
     ApplicationDirectory.Source directories =
         (store, caller) ->

@@ -1,5 +1,6 @@
 package io.holdfast.server.webhook;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.auth.Caller;
@@ -116,11 +117,13 @@ final class Delivery {
       return;
     }
     Candidate last = new Candidate(progress.revision(), progress.subject(), Optional::empty);
+    Optional<ApplicationKeys> audience =
+        Optional.of(hook.target()).filter(target -> !target.isEmpty()).map(ApplicationKeys::of);
     for (Notice.Source source : context.useCases().extensions().all(Notice.Source.class)) {
       source.scan(
           view,
           Math.max(last.revision(), scannedRevision + 1),
-          application -> hook.target().isEmpty() || hook.target().equals(application.target()),
+          audience,
           found -> {
             if (ORDER.compare(found, last) > 0 && batch.add(found) && batch.size() > BATCH_MAX) {
               batch.pollLast();

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.common.hash.Hashing;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.member.usecase.Notice;
 import java.net.URI;
@@ -42,7 +43,8 @@ final class Message {
     List<String> profiles =
         notice.layers().stream()
             .limit(NAMES_MAX)
-            .map(layer -> application.profileOf(layer).orElse(""))
+            .map(layer -> Reach.profileOf(layer).orElse(""))
+            .distinct()
             .toList();
     String link =
         console
@@ -67,6 +69,8 @@ final class Message {
                 application.root(),
                 "profiles",
                 profiles,
+                "layers",
+                notice.layers().stream().limit(NAMES_MAX).toList(),
                 "draft",
                 notice.draft(),
                 "author",
@@ -103,6 +107,11 @@ final class Message {
         };
     int more = notice.properties().size() - NAMES_IN_TEXT_MAX;
     return headline
+        + line(
+            "Shared layers",
+            notice.layers().stream()
+                .filter(layer -> !notice.application().isOwn(layer))
+                .collect(Collectors.joining(", ")))
         + line("Author", notice.author())
         + line(
             "Properties",

@@ -24,6 +24,8 @@ public enum Feature {
   WEBHOOKS(FeatureLevel.RESTARTS, "webhooks"),
   /** A purge on a member below the level would leave the values of starts. */
   STARTS(FeatureLevel.RESERVE, "the last good start"),
+  /** A leader below the level would neither find nor release the instances of such a rollout. */
+  WIDE_ROLLOUTS(FeatureLevel.PRECONDITIONS, "stages for a draft of several applications"),
   /** A member below the level cannot read the record of such a rollout. */
   RESTARTS(FeatureLevel.RESTARTS, "automatic restarts");
 

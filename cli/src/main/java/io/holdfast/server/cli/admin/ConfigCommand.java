@@ -11,7 +11,6 @@ import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.KnownDialect;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.schema.UndeclaredNames;
@@ -109,9 +108,8 @@ public final class ConfigCommand extends Group {
               if (dialect != first) {
                 found = read.apply(dialect);
               }
-              Plans.misspelling(connection, ProfileLayers.asFolder(prefix), application)
-                  .map(TerminalText::line)
-                  .ifPresent(store::complain);
+              Plans.warnings(connection, keys.root(), application, active)
+                  .forEach(text -> store.complain(TerminalText.line(text)));
               if (found.properties().isEmpty()) {
                 throw new CommandFailure(
                     ExitCodes.FAILED,

@@ -44,8 +44,8 @@ import picocli.CommandLine.Parameters;
       "  holdfast config rollback shop 1200 --dry-run",
       "  holdfast config rollback shop 1200 --profile prod -m 'the pool was too small'",
       "",
-      "The shared layer is not rolled back. If the change needs approval, it becomes a draft, and"
-          + " the exit code is 5."
+      "The shared layers are not rolled back; for those, name the application 'application'.",
+      "If the change needs approval, it becomes a draft, and the exit code is 5."
     })
 final class ConfigRollbackCommand implements Callable<Integer> {
   private static final int NAMED_MAX = 5;

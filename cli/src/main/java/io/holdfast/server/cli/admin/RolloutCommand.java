@@ -230,7 +230,7 @@ public final class RolloutCommand extends Group {
   /** Warns if there are none because the application's name is probably misspelled. */
   static List<Rollout> list(
       StoreOptions store, Connection connection, ApplicationOptions application, String target) {
-    List<Rollout> all = Administration.of(connection).rollouts().list(target);
+    List<Rollout> all = Administration.of(connection).rollouts().listReaching(target);
     if (all.isEmpty()) {
       application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
     }

@@ -62,6 +62,10 @@ public final class PlanText {
 
   /** Misspelled applications, problems other than those of changed properties, and notes. */
   public static List<String> remarks(Plan plan) {
+    return remarks(plan, "note: ");
+  }
+
+  static List<String> remarks(Plan plan, String noteLabel) {
     List<String> remarks = new ArrayList<>();
     for (Plan.Application one : plan.applications()) {
       one.suggestion()
@@ -75,7 +79,7 @@ public final class PlanText {
                           + "?"));
       one.problems().forEach(problem -> remarks.add("problem in " + name(one) + ": " + problem));
     }
-    plan.notes().forEach(note -> remarks.add("note: " + note));
+    plan.notes().forEach(note -> remarks.add(noteLabel + note));
     return remarks;
   }
 

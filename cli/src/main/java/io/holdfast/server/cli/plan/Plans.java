@@ -15,10 +15,20 @@ public final class Plans {
 
   /** A warning if nothing knows an application, and its name is near a known one. */
   public static Optional<String> misspelling(Connection store, String prefix, String application) {
+    return warnings(store, prefix, application, List.of()).stream().findFirst();
+  }
+
+  /** That warning, and those for profiles that the application does not have. */
+  public static List<String> warnings(
+      Connection store, String prefix, String application, List<String> profiles) {
     Plan.Options only =
-        Plan.Options.DEFAULT.withPrefix(prefix).withApplications(List.of(application));
+        Plan.Options.DEFAULT
+            .withPrefix(prefix)
+            .withApplications(List.of(application))
+            .withProfiles(profiles.isEmpty() ? List.of() : List.of(profiles));
     return ifAvailable(() -> Administration.of(store).schemas().plan(List.of(), only))
-        .flatMap(plan -> PlanText.remarks(plan).stream().findFirst());
+        .map(plan -> PlanText.remarks(plan, "warning: "))
+        .orElse(List.of());
   }
 
   /** Empty if the store lacks the call, or the user is a guest. */

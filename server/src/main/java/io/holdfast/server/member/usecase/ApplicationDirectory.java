@@ -117,6 +117,14 @@ public final class ApplicationDirectory {
     return !readableParts(KeyRange.prefix(prefix)).isEmpty();
   }
 
+  boolean hasKey(String prefix) {
+    return KeySearch.hasKey(readable, prefix);
+  }
+
+  public UnknownProfiles unknownProfiles() {
+    return new UnknownProfiles(this);
+  }
+
   /** The reports that the caller may read. */
   public InstanceReports reports() {
     return new InstanceReports(readable);
@@ -187,6 +195,13 @@ public final class ApplicationDirectory {
         : Optional.empty();
   }
 
+  /** Earlier releases stored no record, but created this role. */
+  boolean wasCreated(ApplicationKeys place) {
+    return creation(place).isPresent()
+        || (auth.roles().containsKey(place.application() + "-editors")
+            && granted(place).findAny().isPresent());
+  }
+
   /** The profiles of an application, without those in whose layer the caller may read nothing. */
   public SortedMap<String, Set<Origin>> profiles(ApplicationKeys place) {
     SortedMap<String, Set<Origin>> found = new TreeMap<>();
@@ -223,7 +238,7 @@ public final class ApplicationDirectory {
   }
 
   /** Those whose layer has a readable key. */
-  List<String> layerProfiles(ApplicationKeys place) {
+  private List<String> layerProfiles(ApplicationKeys place) {
     return profilesOf(KeySearch.folders(readable, place.profilesPrefix()).stream()).toList();
   }
 
@@ -283,7 +298,7 @@ public final class ApplicationDirectory {
   private boolean mayRunWith(ApplicationKeys place, String profile) {
     List<String> declared = new ArrayList<>(profiles(place, Origin.CREATION));
     if (!declared.contains(profile)) {
-      declared.addAll(profiles(place, Origin.PERMISSIONS));
+      profilesOf(granted(place)).forEach(declared::add);
     }
     return declared.isEmpty() || declared.contains(profile) || profiles(place).containsKey(profile);
   }

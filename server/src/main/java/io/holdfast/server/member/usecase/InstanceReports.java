@@ -22,6 +22,7 @@ public record InstanceReports(StoreView store) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int REPORT_BYTES_MAX = 256 << 10;
   private static final int LAYERS_MAX = 64;
+  private static final long SEARCH_STEPS_MAX = 4 << 20;
 
   /** The profiles of an application's instances, each list with the strongest first. */
   public Set<List<String>> profiles(ApplicationKeys place) {
@@ -48,9 +49,15 @@ public record InstanceReports(StoreView store) {
         .map(name -> Dialect.named(name).orElse(Dialect.SMALLRYE));
   }
 
-  /** Whether any instance reads one of the layers. */
-  public boolean anyIn(Reach reach) {
-    return reach.readers().stream().anyMatch(folder -> first(folder, reach).isPresent());
+  /** False if no instance reads any of the layers; true also if there are too many to search. */
+  public boolean mayHaveAnyIn(Reach reach) {
+    try {
+      return WorkMeter.part(
+          SEARCH_STEPS_MAX,
+          () -> reach.readers().stream().anyMatch(folder -> first(folder, reach).isPresent()));
+    } catch (WorkMeter.Exceeded tooMany) {
+      return true;
+    }
   }
 
   private Optional<KeyValue> first(String folder, Reach reach) {

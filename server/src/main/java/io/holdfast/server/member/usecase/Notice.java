@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +22,7 @@ import java.util.stream.Stream;
  * Something that has happened to an application, for webhooks. It contains no value.
  *
  * @param event one of {@code Webhook.EVENTS}
+ * @param layers the changed ones that the application reads, which may be shared
  * @param draft its name; empty for a change
  * @param reason the author's message
  * @param detail what the server adds, such as why it rolled back
@@ -43,11 +43,15 @@ public record Notice(
 
   /** What a feature adds to report its events. It derives them from the replicated state alone. */
   public interface Source {
-    /** Shows the candidates from a revision up to that of the view, in any order. */
+    /**
+     * Shows the candidates from a revision up to that of the view, in any order.
+     *
+     * @param audience the application that they must reach; empty for all, each with its own layers
+     */
     void scan(
         PinnedView view,
         long fromRevision,
-        Predicate<ApplicationKeys> wanted,
+        Optional<ApplicationKeys> audience,
         Consumer<Candidate> found);
   }
 

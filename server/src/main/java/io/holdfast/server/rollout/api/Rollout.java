@@ -25,6 +25,10 @@ public record Rollout(
     @Schema(format = "date-time") String createdAt,
     @Schema(description = "The number of keys that it changes.") int keys,
     List<String> layers,
+    @Schema(
+            description =
+                "Only if the target is a folder above applications: their layers that it changes and the caller may read.")
+        List<String> reachedLayers,
     String approver,
     @Schema(description = "Present if it cannot start yet. Not in a listing without review.")
         Boolean needsApproval,
@@ -133,6 +137,7 @@ public record Rollout(
         time(info.getCreatedMillis()),
         info.getKeys(),
         List.copyOf(info.getLayersList()),
+        info.getReachedLayersCount() == 0 ? null : List.copyOf(info.getReachedLayersList()),
         emptyToNull(info.getApprover()),
         info.getNeedsApproval() ? true : null,
         info.getMayApprove() ? true : null,

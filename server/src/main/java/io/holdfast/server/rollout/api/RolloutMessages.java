@@ -119,6 +119,7 @@ final class RolloutMessages {
             .setCreatedMillis(draft.createdMillis())
             .setKeys(draft.keys())
             .addAllLayers(draft.layers())
+            .addAllReachedLayers(draft.reached())
             .setApprover(draft.approver())
             .setNeedsApproval(status.needsApproval())
             .setMayApprove(status.mayApprove())

@@ -233,7 +233,10 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
   public void list(RolloutListRequest request, StreamObserver<RolloutListResponse> observer) {
     Answers.send(
         observer,
-        () -> rollouts.list(requester(), request.getTarget(), request.getReview()),
+        () ->
+            request.getReaching() && !request.getTarget().isEmpty()
+                ? rollouts.listReaching(requester(), request.getTarget(), request.getReview())
+                : rollouts.list(requester(), request.getTarget(), request.getReview()),
         (header, all) ->
             RolloutListResponse.newBuilder()
                 .setHeader(header)

@@ -62,9 +62,19 @@ public class RolloutsResource {
       @QueryParam("review")
           @DefaultValue("false")
           @Parameter(description = "Set needsApproval and mayApprove, as for an inbox.")
-          boolean review) {
+          boolean review,
+      @QueryParam("reaching")
+          @DefaultValue("false")
+          @Parameter(
+              description =
+                  "With target: also those of the shared layers and of wider targets that reach it.")
+          boolean reaching) {
     RolloutListRequest request =
-        RolloutListRequest.newBuilder().setTarget(nullToEmpty(target)).setReview(review).build();
+        RolloutListRequest.newBuilder()
+            .setTarget(nullToEmpty(target))
+            .setReview(review)
+            .setReaching(reaching)
+            .build();
     return exchange
         .call(RolloutsGrpc.getListMethod(), request)
         .thenApply(

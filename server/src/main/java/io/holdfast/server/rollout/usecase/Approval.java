@@ -71,7 +71,7 @@ record Approval(
     Map<String, List<Change>> byLayer = new TreeMap<>();
     for (Change change : changes) {
       if (!reviewer.mayChange(List.of(change))) {
-        String layer = rollout.place().layerOf(change.key().toString()).orElse(rollout.target());
+        String layer = rollout.layerOf(change.key().toString());
         byLayer.computeIfAbsent(layer, first -> new ArrayList<>()).add(change);
       }
     }
@@ -94,7 +94,15 @@ record Approval(
     if (!layers.isEmpty()) {
       return Optional.of(
           "the approver needs read and write permission on "
-              + layers.stream().map(Texts::shortened).collect(Collectors.joining(" and ")));
+              + layers.stream()
+                  .map(
+                      layer ->
+                          rollout.isWide() && !reviewer.mayReadSome(List.of(layer))
+                              ? "the layers of other applications"
+                              : layer)
+                  .distinct()
+                  .map(Texts::shortened)
+                  .collect(Collectors.joining(" and ")));
     }
     return missingRole(reviewer.auth(), reviewer.caller())
         .map(role -> "the approver needs the role " + Texts.shortened(role));

@@ -126,7 +126,8 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
   boolean hasWrittenSince(Rollout draft, String user) {
     long created = reader.creationOf(draft.draft());
     List<UndoEntry> own = new ArrayList<>();
-    for (ApplicationKeys owner : draft.place().owners()) {
+    for (ApplicationKeys owner :
+        draft.reach().owners().stream().flatMap(one -> one.owners().stream()).distinct().toList()) {
       steps
           .member()
           .applier()
@@ -239,8 +240,9 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
   /** The changes of the other rollouts that an application's instances can be in. */
   private List<List<Change>> overlays(ApplicationKeys place, Rollout own, Set<String> ending) {
     return place.owners().stream()
-        .flatMap(owner -> steps.active(reader, owner.target()))
+        .flatMap(owner -> steps.activeChanging(reader, owner))
         .map(Stored::rollout)
+        .distinct()
         .filter(one -> !one.name().equals(own.name()) && !ending.contains(one.name()))
         .map(one -> reader.changes(one.draft()))
         .toList();

@@ -1,6 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
-import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.apply.Feature;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -15,10 +15,10 @@ import io.holdfast.server.rollout.machine.Restarts;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.service.Requester;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Connects {@link Restarts} to the store, and keeps two rollouts from restarting one instance. */
@@ -50,7 +50,7 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
     for (Rollout other : others(started)) {
       boolean overlaps =
           (other.target().equals(started.target()) && other.meets(started.draft().layers()))
-              || eligible.stream().anyMatch(one -> reaches(other, one));
+              || eligible.stream().anyMatch(reachedBy(other));
       if (overlaps && (run.isAutomatic() || other.isRestarting())) {
         throw new StoreException(
             EtcdError.ROLLOUT_STATE,
@@ -76,19 +76,16 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
   private List<Rollout> others(Rollout own) {
     return steps.index().driven(reader).stream()
         .filter(one -> one.restart() && !one.name().equals(own.name()))
-        .filter(
-            one ->
-                one.target().equals(own.target())
-                    || own.place().isShared()
-                    || ApplicationKeys.of(one.target()).isShared())
+        .filter(one -> one.reach().mayShareInstancesWith(own.reach()))
         .flatMap(one -> reader.find(one.name()).stream())
         .map(Stored::rollout)
         .toList();
   }
 
-  private static boolean reaches(Rollout rollout, Instance instance) {
-    return (instance.application() + "/").startsWith(rollout.place().readers())
-        && !Collections.disjoint(instance.prefixes(), rollout.draft().layers());
+  private static Predicate<Instance> reachedBy(Rollout rollout) {
+    Reach reach = rollout.reach();
+    Predicate<String> mayRead = reach.readerFilter();
+    return one -> mayRead.test(one.application()) && reach.includes(one.prefixes());
   }
 
   /** Returns nothing unless the leader restarts the rollout's instances. */
@@ -102,10 +99,11 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
           case ROLLED_BACK -> Restarts.Purpose.ROLLBACK;
           case DRAFT, COMPLETED -> Restarts.Purpose.NONE;
         };
-    List<Rollout> others = others(rollout);
+    List<Predicate<Instance>> others =
+        others(rollout).stream().map(AutomaticRestarts::reachedBy).toList();
     Set<String> contested =
         eligible.stream()
-            .filter(one -> others.stream().anyMatch(other -> reaches(other, one)))
+            .filter(one -> others.stream().anyMatch(other -> other.test(one)))
             .map(Instance::id)
             .collect(Collectors.toSet());
     return Optional.of(

@@ -1,9 +1,12 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.usecase.InstanceReports;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Rollout;
@@ -23,6 +26,7 @@ import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +58,8 @@ record Controls(StepRunner steps) {
     }
     List<Change> changes = reader.changes(draft.draft());
     permissions.checkChanges(changes);
+    // An earlier release has not recorded whom it reaches.
+    draft = WideDrafts.withReach(reader, who, draft, changes);
     requireNotRejected(draft);
     AutomaticRestarts.requireEnded(draft);
     Run run =
@@ -85,11 +91,13 @@ record Controls(StepRunner steps) {
     if (stages.isEmpty()) {
       started = started.ended(Rollout.State.COMPLETED, "", now);
       transaction.markCompleted(draft.draft());
+      warnIfUnread(reader, who, draft);
       transaction.store(started, stored.modRevision());
     } else {
       boolean despiteAlerts = who.has(Exemption.FIRING_ALERTS);
       elevated =
           new FiringAlerts(steps, reader).admit(elevated, started, despiteAlerts, transaction);
+      WideDrafts.admit(steps, reader, started, transaction);
       Rollout delivering = withFirstInstances(reader, started, transaction);
       transaction.activate(delivering).store(delivering, stored.modRevision());
     }
@@ -126,6 +134,18 @@ record Controls(StepRunner steps) {
       layers.addAll(effects.requireNoneAltered(draft, approval.changes(), permissions));
     }
     return new Verdict(approved, layers);
+  }
+
+  /** Without stages, nothing else shows that no instance gets the changes. */
+  private void warnIfUnread(RolloutReader reader, Requester who, Rollout draft) {
+    boolean mayKnow = steps.permissions(who.caller()).mayWriteLayers(draft);
+    if (mayKnow && !new InstanceReports(reader.view()).mayHaveAnyIn(draft.reach())) {
+      List<String> layers = draft.isWide() ? draft.draft().reached() : draft.draft().layers();
+      who.notes()
+          .accept(
+              "accepted, but no running instance reports that it reads "
+                  + Texts.keys(layers.stream().map(Key::of).toList()));
+    }
   }
 
   private static void requireNotRejected(Rollout draft) {
@@ -212,15 +232,17 @@ record Controls(StepRunner steps) {
 
   /** Fails unless every stage has an instance, or waits for instances to start. */
   private List<Instance> eligibleInstances(RolloutReader reader, Rollout rollout) {
-    steps
-        .active(reader, rollout.target())
-        .filter(other -> other.rollout().meets(rollout.draft().layers()))
+    Reach reach = rollout.reach();
+    steps.index().active(reader).stream()
+        .filter(other -> !Collections.disjoint(other.reach().owners(), reach.owners()))
+        .flatMap(other -> reader.find(other.name()).stream())
+        .map(Stored::rollout)
+        .filter(other -> other.isActive() && other.meets(reach.layers()))
         .findFirst()
         .ifPresent(
             other -> {
               throw StepRunner.wrongState(
-                  other.rollout(),
-                  "an application has one staged rollout at a time in each environment");
+                  other, "an application has one staged rollout at a time in each environment");
             });
     List<Instance> reporting =
         reader.instances(rollout).stream().filter(one -> !one.stopping()).toList();
@@ -229,16 +251,17 @@ record Controls(StepRunner steps) {
       return eligible;
     }
     if (eligible.isEmpty()) {
+      String readers = Texts.shortened(reach.readers().get(0));
       String remedy =
           reporting.isEmpty()
               ? "none that reads the changed layers reports under "
                   + RolloutKeys.INSTANCES
-                  + Texts.shortened(rollout.place().readers())
+                  + readers
                   + "; enable holdfast.config.report"
               : "those that report run an earlier ConfigSource, have opted out, or may not read "
                   + RolloutKeys.PREFIX
                   + "chosen/"
-                  + Texts.shortened(rollout.place().readers())
+                  + readers
                   + "; fix that";
       throw new StoreException(
           EtcdError.ROLLOUT_STATE,
@@ -311,7 +334,7 @@ record Controls(StepRunner steps) {
     Permissions permissions = steps.permissions(who.caller());
     List<Stored> reaching =
         steps
-            .active(reader, layer.withoutProfile().target())
+            .activeChanging(reader, layer.withoutProfile())
             .filter(one -> one.rollout().meets(List.of(layer.target())))
             .toList();
     List<Stored> own =

@@ -72,7 +72,8 @@ record Drafts(StepRunner steps) {
     Draft draft =
         draft(
             permissions, request, changes, parts.size(), layers(target, changes, Refusals.THROWN));
-    Rollout plain = Rollout.of(request.name(), target, draft);
+    Rollout plain =
+        WideDrafts.withReach(reader, who, Rollout.of(request.name(), target, draft), changes);
     Optional<Stored> replaced = namesake(reader, permissions, plain, revert);
     replaced.ifPresent(old -> checkReplaceable(reader, permissions, request, old.rollout()));
     Transaction transaction = new Transaction(reader).storeParts(draft.id(), parts);
@@ -157,6 +158,7 @@ record Drafts(StepRunner steps) {
         changes.stream().mapToLong(Change::sizeBytes).sum(),
         parts,
         layers,
+        List.of(),
         "",
         List.of(),
         Signature.NONE,

@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
@@ -18,6 +19,7 @@ import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -49,7 +51,7 @@ record FiringAlerts(StepRunner steps, RolloutReader reader) {
   /** The rollouts in progress that these alerts concern. */
   List<Rollout> activeFor(LayerAlerts alerts) {
     return steps
-        .active(reader, ApplicationKeys.of(alerts.layer()).withoutProfile().target())
+        .activeChanging(reader, Reach.ownerOf(alerts.layer()))
         .map(RolloutReader.Stored::rollout)
         .filter(alerts::blocks)
         .toList();
@@ -63,10 +65,14 @@ record FiringAlerts(StepRunner steps, RolloutReader reader) {
    * @return the requester as the audit log is to record them
    */
   Requester admit(Requester who, Rollout started, boolean ignore, Transaction transaction) {
-    List<KeyRange> ranges = LayerAlerts.concerning(started.place(), started.draft().layers());
+    List<KeyRange> ranges =
+        started.isWide()
+            ? List.of(KeyRange.prefix(LayerAlerts.PREFIX + started.target()))
+            : LayerAlerts.concerning(started.place(), started.draft().layers());
+    Set<ApplicationKeys> owners = started.reach().owners();
     ranges.forEach(range -> transaction.unlessWrittenSince(range, reader.revision()));
     List<LayerAlerts> blocking =
-        in(ranges, key -> belongsTo(key, started.place()))
+        in(ranges, key -> owners.contains(layerOf(key).withoutProfile()))
             .filter(one -> one.blocks(started) && !one.alerts().isEmpty())
             .toList();
     if (blocking.isEmpty()) {

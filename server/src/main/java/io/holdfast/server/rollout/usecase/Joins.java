@@ -1,6 +1,5 @@
 package io.holdfast.server.rollout.usecase;
 
-import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.server.apply.Command;
@@ -68,10 +67,9 @@ final class Joins {
   }
 
   private List<Summary> restarting(RolloutReader reader, Joining joining) {
-    String folder = joining.application() + "/";
+
     return steps.index().active(reader).stream()
-        .filter(
-            one -> one.restart() && folder.startsWith(ApplicationKeys.of(one.target()).readers()))
+        .filter(one -> one.restart() && one.reach().readerFilter().test(joining.application()))
         .toList();
   }
 
@@ -132,7 +130,7 @@ final class Joins {
         .filter(one -> one.rollout().isActive())
         .filter(
             one ->
-                one.rollout().draft().layers().stream()
+                one.rollout().reach().layers().stream()
                     .anyMatch(
                         layer ->
                             instance.prefixes().contains(layer)

@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
@@ -70,15 +71,22 @@ record Permissions(AuthState auth, Caller caller) {
    * Whoever writes an application's reports may abort, unless they belong to another environment.
    */
   boolean mayReport(Rollout rollout) {
-    return mayWriteReports(rollout.place())
-        && (mayReadSome(rollout.draft().layers()) || !mayReadSome(rollout.place().ownPrefixes()));
+    Reach reach = rollout.reach();
+    return reach.owners().stream()
+        .filter(this::mayWriteReports)
+        .anyMatch(
+            owner ->
+                !mayReadSome(owner.ownPrefixes())
+                    || mayReadSome(reach.layers().stream().filter(owner::isOwn).toList()));
   }
 
   /** False if the caller has nothing to do with its application, so it need not be read. */
   boolean mayKnow(Summary record) {
-    ApplicationKeys target = ApplicationKeys.of(record.target());
-    return is(record.author())
-        || mayReadSome(target.ownPrefixes())
+    return is(record.author()) || record.reach().owners().stream().anyMatch(this::mayKnow);
+  }
+
+  private boolean mayKnow(ApplicationKeys target) {
+    return mayReadSome(target.ownPrefixes())
         || mayWriteReports(target)
         || target.ownPrefixes().stream()
             .map(KeyRange::prefix)
@@ -87,13 +95,30 @@ record Permissions(AuthState auth, Caller caller) {
 
   /** The record without what this caller may not know. */
   Rollout shown(Rollout rollout) {
-    return withoutSchemaFindings(maySeeFindings(rollout) ? rollout : withoutNames(rollout));
+    return withoutOthers(
+        withoutSchemaFindings(maySeeFindings(rollout) ? rollout : withoutNames(rollout)));
+  }
+
+  /** A draft of several applications names only those that the caller may read. */
+  Rollout withoutOthers(Rollout rollout) {
+    List<String> all = rollout.draft().reached();
+    List<String> known = all.stream().filter(layer -> mayReadSome(List.of(layer))).toList();
+    if (known.size() == all.size()) {
+      return rollout;
+    }
+    // A reason can name any of its instances and keys.
+    String reason =
+        rollout.reason().isEmpty() ? "" : "only those who may read all its layers see the reason";
+    return rollout
+        .with(rollout.draft().reaching(known))
+        .ended(rollout.state(), reason, rollout.updatedMillis());
   }
 
   /** Through an expression, a change can reach a property of any layer that an instance reads. */
   private boolean maySeeFindings(Rollout rollout) {
     return mayReadAll(rollout.draft().layers())
-        && (mayReadAll(List.of(RolloutKeys.INSTANCES + rollout.place().readers()))
+        && (mayReadAll(
+                rollout.reach().readers().stream().map(RolloutKeys.INSTANCES::concat).toList())
             || mayReadAll(rollout.findings().layers()));
   }
 
@@ -143,7 +168,7 @@ record Permissions(AuthState auth, Caller caller) {
 
   boolean maySee(Rollout rollout) {
     return is(rollout.draft().writtenBy())
-        || rollout.draft().layers().stream()
+        || rollout.reach().layers().stream()
             .anyMatch(layer -> may(KeyRange.prefix(layer), AccessKind.READ));
   }
 

@@ -9,6 +9,7 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.member.replica.Masking;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -142,8 +144,26 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
    * Environments take turns, so that one with many drafts does not push the others off the list.
    */
   List<Status> list(String target, boolean review) {
+    return target.isEmpty()
+        ? list(steps.index().under(reader, ""), LISTED_MAX, any -> true, review)
+        : list(steps.index().of(reader, target), Long.MAX_VALUE, any -> true, review);
+  }
+
+  List<Status> listReaching(ApplicationKeys application, boolean review) {
+    ApplicationDirectory directory = steps.directory(reader, permissions.caller());
+    return list(
+        application.owners().stream()
+            .flatMap(owner -> steps.index().changing(reader, owner))
+            .distinct(),
+        Long.MAX_VALUE,
+        one -> !directory.layersReaching(application, one.reach()).isEmpty(),
+        review);
+  }
+
+  private List<Status> list(
+      Stream<Summary> candidates, long limit, Predicate<Rollout> wanted, boolean review) {
     List<Summary> known =
-        (target.isEmpty() ? steps.index().under(reader, "") : steps.index().of(reader, target))
+        candidates
             .filter(permissions::mayKnow)
             .sorted(
                 Comparator.comparing(Summary::isActive)
@@ -157,8 +177,8 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         .filter(one -> turns.get(one.name()) <= LISTED_MAX)
         .sorted(Comparator.comparing(one -> turns.get(one.name())))
         .flatMap(one -> reader.find(one.name()).stream())
-        .filter(one -> permissions.maySee(one.rollout()))
-        .limit(target.isEmpty() ? LISTED_MAX : Long.MAX_VALUE)
+        .filter(one -> permissions.maySee(one.rollout()) && wanted.test(one.rollout()))
+        .limit(limit)
         .sorted(Comparator.comparingLong(Stored::modRevision).reversed())
         .map(Stored::rollout)
         .map(
@@ -243,10 +263,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
       }
     }
     return plans.ofChanges(
-        permissions.caller(),
-        revision,
-        List.of(writes),
-        options.withPrefix(rollout.place().root()));
+        permissions.caller(), revision, List.of(writes), options.withPrefix(rollout.root()));
   }
 
   Diff diff(Name name, int part, PlanService plans) {
@@ -284,7 +301,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
                     Change.asWrites(changes.stream().map(Change::inverse).toList()),
                     Change.asWrites(changes)),
                 new PlanService.Options(
-                    Optional.of(rollout.place().root()),
+                    Optional.of(rollout.root()),
                     Set.of(),
                     Set.of(),
                     List.of(),

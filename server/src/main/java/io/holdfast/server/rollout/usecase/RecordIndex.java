@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.member.replica.PinnedView;
@@ -35,11 +36,13 @@ import java.util.stream.Stream;
 final class RecordIndex implements AppliedListener {
   private static final KeyRange RECORDS = KeyRange.prefix(RolloutKeys.RECORDS);
   private static final long SUMMARY_BYTES = 500;
+  private static final long LAYER_BYTES = 50;
 
   private final Supplier<MvccStore> store;
   private final NavigableMap<String, Summary> byName = new ConcurrentSkipListMap<>();
   private final NavigableMap<String, Map<String, Summary>> byTarget = new ConcurrentSkipListMap<>();
   private final Map<String, Summary> driven = new ConcurrentSkipListMap<>();
+  private final Map<String, Summary> wide = new ConcurrentSkipListMap<>();
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean anyChanged = new AtomicBoolean(true);
   private final AtomicLong heapBytes = new AtomicLong();
@@ -95,6 +98,13 @@ final class RecordIndex implements AppliedListener {
   Stream<Summary> of(RolloutReader reader, String target) {
     catchUp(reader);
     return byTarget.getOrDefault(target, Map.of()).values().stream();
+  }
+
+  /** Those that change an application's own layers, whatever their target is. */
+  Stream<Summary> changing(RolloutReader reader, ApplicationKeys owner) {
+    Stream<Summary> own = of(reader, owner.target());
+    return Stream.concat(
+        own, wide.values().stream().filter(one -> one.reached().stream().anyMatch(owner::isOwn)));
   }
 
   /** Those of all targets with a prefix. */
@@ -158,7 +168,9 @@ final class RecordIndex implements AppliedListener {
   /** Others read meanwhile, so a record that stays is never missing. */
   private void replace(String name, Optional<Summary> next) {
     Summary former = next.isPresent() ? byName.put(name, next.get()) : byName.remove(name);
-    heapBytes.addAndGet(SUMMARY_BYTES * Boolean.compare(next.isPresent(), former != null));
+    heapBytes.addAndGet(
+        next.map(RecordIndex::bytesOf).orElse(0L) - (former == null ? 0 : bytesOf(former)));
+    wide.compute(name, (same, old) -> next.filter(one -> !one.reached().isEmpty()).orElse(null));
     driven.compute(name, (same, old) -> next.filter(Summary::isDriven).orElse(null));
     next.ifPresent(
         one ->
@@ -169,6 +181,11 @@ final class RecordIndex implements AppliedListener {
       byTarget.get(former.target()).remove(name);
       byTarget.remove(former.target(), Map.of());
     }
+  }
+
+  private static long bytesOf(Summary one) {
+    return SUMMARY_BYTES
+        + one.reached().stream().mapToLong(layer -> LAYER_BYTES + layer.length()).sum();
   }
 
   private RolloutReader latest() {

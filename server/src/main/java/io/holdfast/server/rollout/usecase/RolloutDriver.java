@@ -101,8 +101,11 @@ final class RolloutDriver {
       ApplicationKeys target = rollout.place();
       reports =
           new ChangeNotifier.Counter(
-              List.of(
-                  RolloutKeys.INSTANCES + target.readers(), Assignment.PREFIX + target.readers()));
+              rollout.reach().readers().stream()
+                  .flatMap(
+                      folder ->
+                          Stream.of(RolloutKeys.INSTANCES + folder, Assignment.PREFIX + folder))
+                  .toList());
       keys =
           new ChangeNotifier.Counter(
               ApprovedEffects.isApproved(rollout)

@@ -1,6 +1,8 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
+import io.holdfast.server.auth.Caller;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.usecase.Notice;
@@ -19,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,7 +37,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
   public void scan(
       PinnedView view,
       long fromRevision,
-      Predicate<ApplicationKeys> wanted,
+      Optional<ApplicationKeys> audience,
       Consumer<Notice.Candidate> found) {
     view.forEach(
         KeyRange.prefix(RolloutKeys.RECORDS),
@@ -51,15 +52,28 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             long revision = version.get().modRevision();
             Optional<KeyValue> earlier = view.versionAt(key, revision - 1);
             RolloutJson.rollout(version.get(), 0)
-                .filter(one -> !one.isActive() && wanted.test(one.place()) && isNew(one, earlier))
-                .ifPresent(
-                    one ->
-                        found.accept(
-                            new Notice.Candidate(
-                                revision, key.toString(), () -> describe(one, revision))));
+                .filter(one -> !one.isActive() && isNew(one, earlier))
+                .ifPresent(one -> offer(one, revision, audience, found));
             version = earlier;
           }
         });
+  }
+
+  /** An application that is not the target hears only of the layers that it reads. */
+  private void offer(
+      Rollout rollout,
+      long revision,
+      Optional<ApplicationKeys> audience,
+      Consumer<Notice.Candidate> found) {
+    Reach reach = rollout.reach();
+    ApplicationKeys told = audience.orElseGet(rollout::place);
+    if (!reach.readBy(told).isEmpty()) {
+      String subject =
+          RolloutKeys.record(rollout.name())
+              + (told.equals(rollout.place()) ? "" : " " + told.target());
+      found.accept(
+          new Notice.Candidate(revision, subject, () -> describe(rollout, revision, told)));
+    }
   }
 
   private static boolean isNew(Rollout rollout, Optional<KeyValue> earlier) {
@@ -70,11 +84,19 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
         .isEmpty();
   }
 
-  private Optional<Notice> describe(Rollout rollout, long revision) {
+  private Optional<Notice> describe(Rollout rollout, long revision, ApplicationKeys told) {
     MvccStore store = steps.member().store();
     RolloutReader reader =
         new RolloutReader(
             new PinnedView(store, Math.max(revision, store.compactRevision()), bytes -> {}));
+    boolean isTarget = told.equals(rollout.place());
+    List<String> layers =
+        isTarget
+            ? (rollout.isWide() ? rollout.draft().reached() : rollout.draft().layers())
+            : steps.directory(reader, Caller.CLUSTER).layersReaching(told, rollout.reach());
+    if (layers.isEmpty()) {
+      return Optional.empty();
+    }
     boolean whole =
         reader.count(RolloutKeys.parts(rollout.draft().id())) == rollout.draft().parts();
     List<Change> changes = whole ? reader.changes(rollout.draft()) : List.of();
@@ -88,10 +110,14 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
     Set<String> names = new TreeSet<>();
     for (Change change : changes) {
       String key = change.key().toString();
-      String path = key.substring(rollout.place().layerOf(key).orElse("").length());
-      names.addAll(
-          Notice.propertiesOf(
-              path, change.before().map(Value::bytes), change.after().map(Value::bytes)));
+      String layer = rollout.layerOf(key);
+      if (isTarget || layers.contains(layer)) {
+        names.addAll(
+            Notice.propertiesOf(
+                key.substring(layer.length()),
+                change.before().map(Value::bytes),
+                change.after().map(Value::bytes)));
+      }
     }
     String event =
         switch (rollout.state()) {
@@ -103,13 +129,14 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
     return Optional.of(
         new Notice(
             event,
-            rollout.place(),
-            rollout.draft().layers(),
+            told,
+            layers,
             rollout.title(),
             rollout.draft().author(),
             names,
             rollout.draft().message(),
-            ownWords(rollout.reason()),
+            // The reason can name the instances and keys of other applications.
+            isTarget ? ownWords(rollout.reason()) : "",
             rollout.updatedMillis(),
             "rollout/" + rollout.title() + "@" + rollout.draft().id()));
   }

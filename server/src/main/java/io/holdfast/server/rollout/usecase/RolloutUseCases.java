@@ -145,7 +145,8 @@ public final class RolloutUseCases {
             large,
             index,
             gate,
-            () -> extensions.get(EffectModel.class));
+            () -> extensions.get(EffectModel.class),
+            context::directory);
     this.guard = new EffectGuard(steps, replica.lessor());
     this.workers =
         new ControlWorkers(
@@ -311,7 +312,11 @@ public final class RolloutUseCases {
                     : CompletableFuture.completedStage(first))
         .thenApply(
             done ->
-                new Response<>(done.header(), Optional.ofNullable(done.body()).map(Status::of)));
+                new Response<>(
+                    done.header(),
+                    Optional.ofNullable(done.body())
+                        .map(steps.permissions(who.caller())::withoutOthers)
+                        .map(Status::of)));
   }
 
   public CompletionStage<Response<Status>> revert(Requester who, String name, boolean force) {
@@ -334,6 +339,12 @@ public final class RolloutUseCases {
 
   public CompletionStage<Response<Status>> get(Requester who, Name name) {
     return query(who, queries -> queries.get(name));
+  }
+
+  /** Those that reach an application: its own, and those of shared layers and wider targets. */
+  public CompletionStage<Response<List<Status>>> listReaching(
+      Requester who, String target, boolean review) {
+    return query(who, queries -> queries.listReaching(RolloutKeys.parseTarget(target), review));
   }
 
   /** With {@code review}, also finds which need approval, and which the caller may approve. */

@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.usecase;
 
 import com.google.common.collect.Sets;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Feature;
@@ -17,6 +18,7 @@ import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.Change;
@@ -55,7 +57,8 @@ record StepRunner(
     Set<Exemption> exemptions,
     RecordIndex index,
     ApprovalCheck gate,
-    Supplier<EffectModel> effects) {
+    Supplier<EffectModel> effects,
+    ApplicationDirectory.Source directories) {
   private static final int ATTEMPTS_MAX = 10;
   private static final int CHANGE_BYTES = 64;
 
@@ -82,6 +85,10 @@ record StepRunner(
   /** May also write keys that require approval, and those that hold rollouts. */
   CompletionStage<Response<CommandResult.Txn>> approved(Requester who, Command.Txn txn) {
     return submit(who.with(Set.of(Exemption.APPROVED)), txn, Precondition.NONE);
+  }
+
+  ApplicationDirectory directory(RolloutReader reader, Caller caller) {
+    return directories.open(reader.view(), caller);
   }
 
   Permissions permissions(Caller caller) {
@@ -119,6 +126,15 @@ record StepRunner(
         .filter(one -> one.rollout().isActive() && one.rollout().target().equals(target));
   }
 
+  /** Those in progress that change an application's layers, whatever their target is. */
+  Stream<Stored> activeChanging(RolloutReader reader, ApplicationKeys owner) {
+    return index
+        .changing(reader, owner)
+        .filter(Summary::isActive)
+        .flatMap(one -> reader.find(one.name()).stream())
+        .filter(one -> one.rollout().isActive());
+  }
+
   /** The same, with writes that do not queue behind those of clients. */
   StepRunner urgent() {
     return new StepRunner(
@@ -128,13 +144,14 @@ record StepRunner(
         Set.of(Exemption.LARGE, Exemption.URGENT),
         index,
         gate,
-        effects);
+        effects,
+        directories);
   }
 
   /** The same, with writes that a full store takes from its reserve. */
   StepRunner withReserve() {
     Set<Exemption> all = Set.copyOf(Sets.union(exemptions, Set.of(Exemption.RESERVE)));
-    return new StepRunner(member, clientWork, commands, all, index, gate, effects);
+    return new StepRunner(member, clientWork, commands, all, index, gate, effects, directories);
   }
 
   /** Takes turns with other users, within the memory budget, until the caller has gone. */

@@ -23,8 +23,7 @@ import java.util.function.Supplier;
 final class UntriedProfiles {
   /** Who reads a key: the instances with its layer and, if it names profiles, with one of them. */
   private record Audience(String layer, List<String> profiles) {
-    static Audience of(String key, List<String> layers) {
-      String layer = layers.stream().filter(key::startsWith).findFirst().orElse("");
+    static Audience of(String key, String layer) {
       String path = key.substring(layer.length());
       return new Audience(
           layer,
@@ -57,7 +56,7 @@ final class UntriedProfiles {
     Map<Audience, List<String>> keys = new LinkedHashMap<>();
     for (Change change : changes) {
       String key = change.key().toString();
-      keys.computeIfAbsent(Audience.of(key, rollout.draft().layers()), any -> new ArrayList<>())
+      keys.computeIfAbsent(Audience.of(key, rollout.layerOf(key)), any -> new ArrayList<>())
           .add(key);
     }
     // The stages have passed, so some chosen instance was affected.

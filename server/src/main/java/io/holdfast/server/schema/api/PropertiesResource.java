@@ -59,7 +59,8 @@ public class PropertiesResource {
       @Schema(description = "The checks that the schema cannot make, each with its reason.")
           List<String> unchecked,
       @Schema(description = "Whose rules apply: smallrye or spring. Absent if it is not known.")
-          String dialect) {}
+          String dialect,
+      @Schema(description = "Such as a profile that does not exist.") List<String> warnings) {}
 
   /** One property. */
   public record Property(
@@ -177,7 +178,8 @@ public class PropertiesResource {
                                     values(found, request),
                                     file.get(),
                                     Objects.requireNonNullElse(envPrefix, "")))
-                        .thenApply(written -> response(written, file.get())));
+                        .thenApply(
+                            written -> response(written, file.get(), found.getWarningsList())));
   }
 
   private static ValuesFile.Format format(String name) {
@@ -204,11 +206,12 @@ public class PropertiesResource {
                         .filter(any -> request.getReveal() || !one.getSecret())));
   }
 
-  private static Response response(ValuesFile file, ValuesFile.Format format) {
+  private static Response response(
+      ValuesFile file, ValuesFile.Format format, List<String> warnings) {
     String type =
         format == ValuesFile.Format.json ? ContentTypes.JSON : "text/plain; charset=utf-8";
     Response.ResponseBuilder response = Response.ok(Payload.text(type, file.text()));
-    file.notes().stream()
+    Stream.concat(warnings.stream(), file.notes().stream())
         .limit(NOTES_MAX)
         .map(note -> Ascii.truncate(note.replaceAll("[^ -~]", "?"), NOTE_CHARS_MAX, "..."))
         .forEach(note -> response.header("Holdfast-Note", note));
@@ -226,7 +229,8 @@ public class PropertiesResource {
             .map(one -> of(one, PropertyUpdate.groupOf(one.getName(), found), reveal))
             .toList(),
         List.copyOf(found.getUncheckedList()),
-        emptyToNull(found.getDialect()));
+        emptyToNull(found.getDialect()),
+        List.copyOf(found.getWarningsList()));
   }
 
   private static Property of(EffectiveProperty property, String group, boolean reveal) {

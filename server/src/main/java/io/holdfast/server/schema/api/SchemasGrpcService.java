@@ -322,19 +322,22 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                     PlanMessages.dialect(request.getDialect()),
                     request.getMaskEncrypted(),
                     request.getExpand()),
-        (header, found) ->
-            PropertiesResponse.newBuilder()
-                .setHeader(header)
-                .addAllLayers(found.layers())
-                .addAllUnreadableLayers(found.unreadableLayers())
-                .addAllVersions(found.versions())
-                .addAllUnchecked(found.unchecked())
-                .setDialect(found.dialect().map(Dialect::toString).orElse(""))
-                .setMode(found.mode())
-                .setExpanded(request.getExpand())
-                .addAllProperties(
-                    found.rows().stream().map(row -> property(row, request.getReveal())).toList())
-                .build());
+        (header, read) -> {
+          PropertyTable found = read.table();
+          return PropertiesResponse.newBuilder()
+              .setHeader(header)
+              .addAllWarnings(read.warnings())
+              .addAllLayers(found.layers())
+              .addAllUnreadableLayers(found.unreadableLayers())
+              .addAllVersions(found.versions())
+              .addAllUnchecked(found.unchecked())
+              .setDialect(found.dialect().map(Dialect::toString).orElse(""))
+              .setMode(found.mode())
+              .setExpanded(request.getExpand())
+              .addAllProperties(
+                  found.rows().stream().map(row -> property(row, request.getReveal())).toList())
+              .build();
+        });
   }
 
   private static ApplicationKeys place(PropertiesRequest request) {

@@ -62,6 +62,9 @@ public record SchemaUseCases(
     SchemaCache cache,
     OtherMembers others,
     Optional<ResponseMemory> memory) {
+  /** An application's properties, with the warnings about the request. */
+  public record Properties(PropertyTable table, List<String> warnings) {}
+
   private static final long NEXT_SECONDS_DEFAULT = Duration.ofDays(1).toSeconds();
   private static final long NEXT_SECONDS_MAX = Duration.ofDays(90).toSeconds();
 
@@ -353,7 +356,7 @@ public record SchemaUseCases(
   }
 
   /** The effective properties; {@code profiles} has the strongest first. */
-  public CompletionStage<Response<PropertyTable>> properties(
+  public CompletionStage<Response<Properties>> properties(
       Caller caller,
       ApplicationKeys place,
       List<String> profiles,
@@ -367,7 +370,9 @@ public record SchemaUseCases(
               .applier()
               .auth()
               .checkKeys(caller, KeyRange.prefix(place.target()), AccessKind.READ);
-          return check.table(place, profiles, assumed, maskEncrypted, expand);
+          return new Properties(
+              check.table(place, profiles, assumed, maskEncrypted, expand),
+              check.directory().unknownProfiles().ofRead(place, profiles));
         });
   }
 
@@ -385,7 +390,13 @@ public record SchemaUseCases(
     return work.admit(
         caller,
         requestBytes,
-        () -> read(caller, check -> new Planner(check, options).ofChanges(steps)));
+        () ->
+            read(
+                caller,
+                check -> {
+                  Planner planner = new Planner(check, options);
+                  return planner.ofChanges(steps).withNotes(planner.unknownProfiles(steps));
+                }));
   }
 
   private <T> CompletionStage<Response<T>> read(Caller caller, Function<FullCheck, T> reader) {

@@ -2,7 +2,7 @@
 import * as api from './api.js';
 import {difference} from './diff.js';
 import {ask, bar, button, count, element, field, input, note, time} from './dom.js';
-import {restoringTo} from './layers.js';
+import {CHANGED_LATER, restoringTo} from './layers.js';
 import {livePart, within} from './live.js';
 import {changesBetween, kindOf, review, sameEntry} from './review.js';
 import {mayChange} from './rights.js';
@@ -78,7 +78,6 @@ async function undo(scope, {modRevision: revision, keys, count: total}) {
     && (!sameEntry(earlier.get(key), later.get(key)) || sameEntry(earlier.get(key), now.get(key))));
   await review(`Undo revision ${revision}`, 'Undo', changesBetween(now, earlier, true)
     .filter(({key}) => !sameEntry(earlier.get(key), later.get(key)))
-    .map(change => (sameEntry(change.before, later.get(change.key)) ? change
-      : {...change, skipped: true, warning: 'This key was changed again later. Select it to revert the later change too.'})),
+    .map(change => (sameEntry(change.before, later.get(change.key)) ? change : {...change, ...CHANGED_LATER})),
   {update: restoringTo(revision - 1, touched, scope)});
 }

@@ -2,7 +2,7 @@
 import * as api from './api.js';
 import {badge, count, element, fill, note, table, time} from './dom.js';
 import {rights} from './rights.js';
-import {polledPart, rolloutLink} from './rollouts.js';
+import {layersOf, polledPart, rolloutLink} from './rollouts.js';
 import {shownName} from './text.js';
 
 /** Also updates the count in the header. */
@@ -25,7 +25,7 @@ function stateOf({rejection, approver, needsApproval}) {
 const section = (title, drafts, none) => [element('h2', {}, title), drafts.length === 0 ? note(none)
   : table(title, ['Rollout', 'State', 'Changes', 'Created'], drafts.map(draft => [
     [rolloutLink(draft), draft.message && note(draft.message)], stateOf(draft),
-    [element('span', {class: 'key'}, shownName(draft.layers.join(' '))), note(count(draft.keys, 'key'))], [time(draft.createdAt, true), note(`by ${draft.author}`)]]))];
+    [element('span', {class: 'key'}, shownName(layersOf(draft).join(' '))), note(count(draft.keys, 'key'))], [time(draft.createdAt, true), note(`by ${draft.author}`)]]))];
 
 export const inboxPage = (name, signal) => [element('h1', {}, 'Inbox'), polledPart(signal, async () => {
   const {waiting, own} = await readInbox();

@@ -7,6 +7,7 @@ const REWRITTEN = 'It is written again unchanged: of two keys that set a propert
 const UNCHECKED = {403: 'you cannot read the whole layer', 410: 'their earlier order has been compacted', 413: 'the layer is too large to check'};
 
 export const NO_CORRECTIONS = {required: [], dropped: new Set()};
+export const CHANGED_LATER = {skipped: true, warning: 'This key was changed again later. Select it to revert the later change too.'};
 
 /** The update for keys that are written for the first time. */
 export const creating = changes => ({target: '', keys: changes.filter(({before}) => !before).map(({key}) => key)});

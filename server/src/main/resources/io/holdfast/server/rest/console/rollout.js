@@ -9,7 +9,7 @@ import {planView} from './plan.js';
 import {findingList, isApproval, readPreview} from './preview.js';
 import {kindOf} from './review.js';
 import {mayCreateIn} from './rights.js';
-import {alertsPart, isActive, referenceOf, stageText, stateBadge} from './rollouts.js';
+import {alertsPart, applicationOf, isActive, layersOf, referenceOf, stageText, stateBadge} from './rollouts.js';
 import {actionsFor} from './steering.js';
 import {keyLink, shownName} from './text.js';
 
@@ -100,9 +100,9 @@ export async function rolloutPage(name, signal) {
   arrange();
   let ticks = 0;
   every(POLL_MILLIS, () => (isActive(rollout) || ++ticks % POLLS_PER_IDLE_POLL === 0) && poll(), signal);
-  const place = placeOf(rollout.target);
+  const place = applicationOf(rollout);
   onChange(key => {
-    const changesLayers = key === undefined || concerns(place)(key);
+    const changesLayers = key === undefined || layersOf(rollout).some(layer => concerns(placeOf(layer))(key));
     planIsOutdated ||= changesLayers;
     if (changesLayers || key.startsWith(RECORDS + rollout.name)) {
       poll();
@@ -151,7 +151,7 @@ function summary(rollout, trouble, poll, openedId, shownId) {
     needsApproval && !rejection && element('p', {class: 'notice warn'}, 'It needs the approval of someone other than its author before it can start.'),
     needsApproval && rollout.draftId !== openedId
       && problem(element('strong', {}, 'Changed: '), 'other changes have altered what this draft does since you opened it. Review its properties again.'),
-    facts([['Layers', element('span', {class: 'key'}, rollout.layers.map((layer, at) => [at > 0 && ' ', shownName(layer)]))], ['Created', byAt(rollout.author, rollout.createdAt)],
+    facts([['Layers', element('span', {class: 'key'}, layersOf(rollout).map((layer, at) => [at > 0 && ' ', shownName(layer)]))], ['Created', byAt(rollout.author, rollout.createdAt)],
       ['Approved by', rollout.approver], ['Started', byAt(rollout.startedBy, rollout.startedAt)], ['Ended', byAt(undefined, rollout.endedAt)],
       ['Options', [rollout.restart && 'starting instances only', rollout.requireTried && 'every property must be tried'].filter(Boolean).join(', ') || undefined]]),
   ];

@@ -3,7 +3,7 @@ import * as api from './api.js';
 import {alertsSection, readAlerts} from './alerts.js';
 import {address, ask, badge, bar, button, count, element, field, fill, input, note, table, time} from './dom.js';
 import {every, livePart} from './live.js';
-import {SHARED, addressOf, folderOf, placeOf} from './places.js';
+import {addressOf, folderOf, placeOf} from './places.js';
 import {rights} from './rights.js';
 import {shownName} from './text.js';
 
@@ -19,6 +19,8 @@ export const referenceOf = ({name, draftId}) => `${name}@${draftId}`;
 /** Updates the count of the inbox at once. */
 export const draftsChanged = () => window.dispatchEvent(new Event('draftschanged'));
 export const rolloutLink = ({name, draftId}) => element('a', {href: address('rollout', referenceOf({name, draftId})), class: 'line'}, element('strong', {}, shownName(name)));
+export const layersOf = ({layers, reachedLayers}) => reachedLayers ?? layers;
+export const applicationOf = rollout => ({...placeOf(layersOf(rollout)[0]), profile: ''});
 const newestFirst = (one, other) => Date.parse(other.createdAt) - Date.parse(one.createdAt);
 
 /** Few users may watch the keys that hold rollouts, so the part also polls. */
@@ -35,11 +37,7 @@ export function alertsPart(signal, layers, isWanted = () => true) {
   return part;
 }
 
-/** The application's own, and those of the layers that all applications share. */
-async function rolloutsOf(place) {
-  const targets = new Set([folderOf(place), folderOf({...place, application: SHARED})]);
-  return (await Promise.all([...targets].map(target => api.get('rollouts', {target})))).flatMap(({rollouts}) => rollouts).sort(newestFirst);
-}
+const rolloutsOf = async place => (await api.get('rollouts', {target: folderOf(place), reaching: true})).rollouts.sort(newestFirst);
 
 /** Tells the other tabs of an application that some instances do not run with the stored values. */
 export function rolloutBanner(place, signal) {
@@ -84,7 +82,7 @@ const row = rollout => [
   [stateBadge(rollout), isActive(rollout) && note(stageText(rollout)), rollout.state === 'draft' && rollout.approver && note(`approved by ${rollout.approver}`),
     rollout.rejection && note(`rejected by ${rollout.rejection.user}`),
     rollout.state === 'rolled-back' && note(rollout.reason)],
-  element('a', {href: addressOf('rollouts-of', placeOf(rollout.target)), class: 'key line'}, shownName(rollout.layers.join(' '))),
+  element('a', {href: addressOf('rollouts-of', applicationOf(rollout)), class: 'key line'}, shownName(layersOf(rollout).join(' '))),
   element('span', {class: 'whole'}, count(rollout.keys, 'key')),
   [time(rollout.createdAt, true), rollout.author && note(`by ${rollout.author}`)],
 ];

@@ -3,12 +3,12 @@ import * as api from './api.js';
 import {readAlerts} from './alerts.js';
 import {address, ask, bar, button, checkbox, count, element, field, input, note, select} from './dom.js';
 import {Overrides} from './overrides.js';
-import {addressOf, placeOf} from './places.js';
+import {addressOf} from './places.js';
 import {needsRestart} from './plan.js';
 import {readPreview} from './preview.js';
 import {revise} from './revise.js';
 import {mayCreateIn, mayRead, rights} from './rights.js';
-import {draftsChanged, isActive, referenceOf} from './rollouts.js';
+import {applicationOf, draftsChanged, isActive, layersOf, referenceOf} from './rollouts.js';
 
 const UNITS = {1: 'seconds', 60: 'minutes', 3600: 'hours'};
 
@@ -22,7 +22,7 @@ const postReviewed = (rollout, action, message, headers) => post(rollout, action
  */
 export function actionsFor(rollout, refresh, shownId) {
   const {state, needsApproval, mayApprove, rejection, layers, conflicts} = rollout;
-  if (!layers.some(mayCreateIn)) {
+  if (!layersOf(rollout).some(mayCreateIn)) {
     return [];
   }
   // An approver needs only the protected layers, but every other action needs all.
@@ -109,5 +109,5 @@ function revert(rollout) {
 
 const remove = rollout => ask(`Delete ${rollout.name}`, 'Delete', async () => {
   await api.change('DELETE', pathOf(rollout), {draftId: rollout.draftId});
-  location.hash = addressOf('rollouts-of', placeOf(rollout.target));
+  location.hash = addressOf('rollouts-of', applicationOf(rollout));
 }, note(rollout.state === 'completed' ? 'The keys keep their values, but the rollout can no longer be reverted.' : 'Its changes are discarded.'));

@@ -1,11 +1,11 @@
 // The history of an application: who changed which properties, when and why, and the ways back.
 import * as api from './api.js';
 import {bar, button, element, note, time} from './dom.js';
-import {restoringTo} from './layers.js';
+import {CHANGED_LATER, restoringTo} from './layers.js';
 import {livePart} from './live.js';
-import {concerns, layerOf} from './places.js';
+import {addressOf, concerns, layerOf, placeOf} from './places.js';
 import {changeTable, distinctChanges} from './plan.js';
-import {review, sameEntry} from './review.js';
+import {review} from './review.js';
 import {mayCreateIn} from './rights.js';
 
 const ENTRIES_PER_PAGE = 20;
@@ -38,23 +38,25 @@ export function historyTab(place, signal) {
 }
 
 function entryItem(place, entry, isNewest) {
-  const {revision, time: at, user, message, origin, profiles = []} = entry;
+  const {revision, time: at, user, message, origin, layers, profiles = []} = entry;
+  const shared = layers.filter(layer => placeOf(layer).application !== place.application);
   const changes = distinctChanges(profiles);
-  const mayChange = mayCreateIn(layerOf(place));
   return element('li', {class: 'card'},
     bar(element('strong', {}, `Revision ${revision}`),
       element('span', {class: 'quiet grow'}, user && ['by ', element('strong', {}, user), ' · '], at && time(at), origin && ` · ${origin}`),
-      mayChange && !isNewest && button('Roll back', () => rollBack(place, revision),
+      mayCreateIn(layerOf(place)) && !isNewest && button('Roll back', () => rollBack(place, revision),
         {'aria-label': `Roll back to revision ${revision}`, title: 'Restore the properties as they were after this change'}),
-      mayChange && changes.length > 0 && button('Undo', () => undo(place, entry),
+      layers.some(mayCreateIn) && changes.length > 0 && button('Undo', () => undo(place, revision),
         {'aria-label': `Undo revision ${revision}`, title: 'Revert only this change'})),
     message && element('p', {class: 'prose message'}, message),
+    shared.map(layer => note('All applications share ', element('a', {href: addressOf('history-of', placeOf(layer)), class: 'key inline'}, layer),
+      mayCreateIn(layer) ? ', so Undo reaches them too.' : '. Someone who may write it can undo this change in its history.')),
     changes.length === 0 ? note('No property changed.') : changeTable(changes, place, UNFOLDED_ROWS));
 }
 
-/** Resolves with {changes, notes}. */
+/** Resolves with {changes, notes, changedLater}. */
 async function readRollback(parameters) {
-  const {changes: batch, notes} = await api.get('application-history/rollback', parameters);
+  const {changes: batch, notes, changedLater} = await api.get('application-history/rollback', parameters);
   const changes = await Promise.all(batch.map(async ({key, deleted, modRevision, ...after}) => {
     const before = await api.read(key);
     if ((before?.modRevision ?? 0) !== modRevision) {
@@ -63,7 +65,7 @@ async function readRollback(parameters) {
     // A type that follows from the content is not part of the batch.
     return {key, before, after: deleted ? undefined : {contentType: after.value === undefined ? BINARY : TEXT, ...after}};
   }));
-  return {changes, notes};
+  return {changes, notes, changedLater};
 }
 
 /** For a profile that cannot be restored as a whole. The member's notes name the keys of the base layer that stay as they are. */
@@ -80,16 +82,9 @@ async function rollBack(place, revision) {
   await review(title, 'Roll back', changes, {notes, prefix: place.prefix, message: title});
 }
 
-/** Takes back the keys in which the states before and after a revision differ. */
-async function undo(place, {revision, keys}) {
-  const isOwn = place.profile !== '' && keys.every(key => key.startsWith(layerOf(place)));
-  const scope = isOwn ? {...parametersOf(place), layerOnly: true} : parametersOf({...place, profile: ''});
-  const [earlier, later] = await Promise.all([revision - 1, revision].map(at => readRollback({...scope, revision: at})));
-  const since = new Map(later.changes.map(change => [change.key, change]));
-  const changes = earlier.changes.filter(({key, after}) => !since.has(key) || !sameEntry(since.get(key).after, after))
-    .map(change => (since.has(change.key) && !sameEntry(change.before, since.get(change.key).after)
-      ? {...change, skipped: true, warning: 'This key was changed again later. Select it to revert the later change too.'} : change));
+async function undo(place, revision) {
+  const {changes, notes, changedLater} = await readRollback({...parametersOf(place), revision, undo: true});
   const title = `Undo revision ${revision}`;
-  await review(title, 'Undo', changes, {notes: earlier.notes, prefix: place.prefix, message: title,
-    update: since.size > 0 ? restoringTo(revision - 1, changes.map(({key}) => key), {prefix: ''}) : undefined});
+  await review(title, 'Undo', changes.map(change => (changedLater?.includes(change.key) ? {...change, ...CHANGED_LATER} : change)),
+    {notes, prefix: place.prefix, message: title, update: changedLater && restoringTo(revision - 1, changes.map(({key}) => key), {prefix: ''})});
 }

@@ -8,10 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.Draft;
+import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.server.cli.DelCommand;
 import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.cli.admin.AdministrationCommands;
@@ -149,6 +153,57 @@ class WebhookTest extends GitOpsFixture {
     JsonObject change = next("changed");
     assertEquals("[\"pool.size\"]", change.getJsonArray("properties").encode());
     assertEquals("root", change.getString("author"));
+  }
+
+  @Test
+  void aTeamHearsOfTheSharedChangesThatReachItAndWhereToUndoThem() throws Exception {
+    grant("till-prod", "till", "instance", "prod");
+    put("till/own", "hunter");
+    long before = revision();
+    set("till", "changed,completed").exits(0);
+    put("application,staging/cache.host", "hunter");
+    put("application/own", "hunter2");
+    put("application,prod/cache.host", "hunter");
+    JsonObject change = next("changed");
+    assertEquals(
+        "The configuration of `till` in `prod` has changed.\nShared layers: `config/application,prod/`\n"
+            + "Author: `root`\nProperties: `cache.host`\n"
+            + change.getString("link"),
+        change.getString("text"));
+    assertTrue(change.getString("link").endsWith("#/history-of/config/till%2Cprod"));
+    admin("config rollback till " + before + " --profile=prod")
+        .exits(0)
+        .says("holdfast config rollback application " + before + " --profile prod --layer-only");
+    admin("config rollback application " + before + " --profile prod --layer-only").exits(0);
+    assertEquals(Map.of("own", "hunter"), properties("till", "prod"));
+    assertEquals("[\"cache.host\"]", next("changed").getJsonArray("properties").encode());
+    admin("draft create everywhere --application=application --set=own=hunter3").exits(0);
+    admin("rollout start everywhere").exits(0);
+    assertEquals("till", next("completed").getString("application"));
+    store.delete(DeleteRequest.of(KeyRange.prefix("config/application")));
+  }
+
+  @Test
+  void aTeamHearsOnlyOfItsPartOfADraftOfTheRoot() throws Exception {
+    requireApproval("kiosk,prod/");
+    set("kiosk", "approval").exits(0);
+    Administration.of(store)
+        .rollouts()
+        .create(
+            Draft.of(
+                "both",
+                "config/",
+                "",
+                KeyChange.put("config/kiosk,prod/size", "hunter"),
+                KeyChange.put("config/vault/door", "hunter")));
+    JsonObject waiting = next("approval");
+    assertEquals(
+        "The draft `both` for `kiosk` in `prod` needs approval.\nAuthor: `root`\nProperties: `size`\n"
+            + waiting.getString("link"),
+        waiting.getString("text"));
+    assertFalse(waiting.encode().contains("vault"), waiting::encode);
+    admin("rollout list --application=kiosk").exits(0).says("both");
+    admin("rollout list --application=docs").exits(0).omits("both");
   }
 
   @Test

@@ -1,0 +1,184 @@
+package io.holdfast.server.member.usecase;
+
+import com.google.common.base.Ascii;
+import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.Reach;
+import io.holdfast.formats.parse.ProfileExpression;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.usecase.ApplicationDirectory.Origin;
+import io.holdfast.server.reserved.RecordKeys;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Warns of profiles that do not exist. A warning never fails its request: a search that is too
+ * large gives none. Nor is there one for an application without any profile, or for a layer that
+ * the caller may not read.
+ */
+public record UnknownProfiles(ApplicationDirectory directory) {
+  private static final long STEPS_MAX = 200_000_000;
+  private static final int WARNINGS_MAX = 5;
+  private static final int NAMED_MAX = 10;
+  private static final int NAME_CHARS_MAX = 100;
+
+  /**
+   * A profile that a key names.
+   *
+   * @param start what the keys start with that name it in the same way
+   */
+  public record Use(ApplicationKeys application, String profile, String start) {}
+
+  /** The profiles in a key's layer and path. The key of a layer's folder creates its profile. */
+  public static List<Use> usesIn(String key, Layer layer) {
+    String prefix = layer.prefix();
+    String path = key.substring(prefix.length());
+    List<Use> uses = new ArrayList<>(0);
+    if (path.isEmpty() || key.startsWith(RecordKeys.FOLDER)) {
+      return uses;
+    }
+    layer.profile().ifPresent(name -> uses.add(new Use(layer.owner(), name, prefix)));
+    ProfileNames.inPath(path)
+        .ifPresent(
+            named -> {
+              String start = prefix + path.substring(0, named.end());
+              named.profiles().forEach(name -> uses.add(new Use(layer.owner(), name, start)));
+            });
+    StoredDocument.of(path, Optional.empty())
+        .flatMap(StoredDocument::profile)
+        .ifPresent(name -> uses.add(new Use(layer.owner(), name, key)));
+    return uses;
+  }
+
+  /** For a request that reads an application under some profiles. */
+  public List<String> ofRead(ApplicationKeys application, Collection<String> profiles) {
+    return warnings(profiles.stream().map(name -> new Use(application, name, "")), true);
+  }
+
+  /**
+   * For a write. An application that was not created gets its profiles from writes, so unless it
+   * has instances, only a name that resembles another gets a warning.
+   */
+  public List<String> ofWrite(Stream<Use> uses) {
+    return warnings(uses.map(one -> new Use(one.application, one.profile, "")), false);
+  }
+
+  /** The same for the puts of some revisions; an empty value deletes its key. */
+  public List<String> ofChanges(
+      List<Map<Octets, Optional<StoredValue>>> steps, Function<Octets, Optional<Layer>> layers) {
+    return ofWrite(
+        steps.stream()
+            .flatMap(step -> step.entrySet().stream())
+            .filter(write -> write.getValue().isPresent())
+            .map(Map.Entry::getKey)
+            .flatMap(
+                key ->
+                    layers
+                        .apply(key)
+                        .map(layer -> usesIn(key.toString(), layer))
+                        .orElse(List.of())
+                        .stream()));
+  }
+
+  private List<String> warnings(Stream<Use> uses, boolean always) {
+    Set<String> found = new LinkedHashSet<>();
+    try {
+      WorkMeter.part(
+          STEPS_MAX,
+          () -> {
+            uses.distinct()
+                .takeWhile(any -> found.size() < WARNINGS_MAX)
+                .forEach(one -> warning(one, always).ifPresent(found::add));
+            return found;
+          });
+    } catch (WorkMeter.Exceeded tooLarge) {
+      return List.copyOf(found);
+    }
+    return List.copyOf(found);
+  }
+
+  private Optional<String> warning(Use use, boolean always) {
+    ApplicationKeys place = use.application;
+    String profile = use.profile;
+    if (profile.isEmpty()
+        || profile.equals(ProfileExpression.DEFAULT)
+        || !directory.mayRead(place.layer(profile))
+        || place.owners().stream().anyMatch(one -> directory.hasKey(one.layer(profile)))) {
+      return Optional.empty();
+    }
+    Collection<ApplicationKeys> asked =
+        place.isShared() ? directory.reachedBy(Reach.of(List.of(place.target()))) : List.of(place);
+    SortedSet<String> known = new TreeSet<>();
+    boolean deliberate = false;
+    for (Origin origin : Origin.values()) {
+      for (ApplicationKeys one : asked) {
+        List<String> names = WorkMeter.part(() -> directory.profiles(one, origin));
+        if (names.contains(profile)) {
+          return Optional.empty();
+        }
+        known.addAll(names);
+        deliberate |= !names.isEmpty() && (origin == Origin.INSTANCES || directory.wasCreated(one));
+      }
+    }
+    Optional<String> meant = similar(profile, known);
+    if (known.isEmpty()
+        || !(always || deliberate || meant.isPresent())
+        || WorkMeter.part(() -> directory.profiles(place.shared(), Origin.KEYS))
+            .contains(profile)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        (place.isShared()
+                ? "no known application has the"
+                : shortened(place.application()) + " has no")
+            + " profile "
+            + shortened(profile)
+            + "; the known profiles are "
+            + listed(known, meant));
+  }
+
+  /** Also finds prod for production, but not for prod-eu. */
+  private static Optional<String> similar(String profile, SortedSet<String> known) {
+    return ApplicationDirectory.nearest(profile, known)
+        .or(
+            () ->
+                known.stream()
+                    .filter(one -> abbreviates(one, profile) || abbreviates(profile, one))
+                    .findFirst());
+  }
+
+  private static boolean abbreviates(String start, String name) {
+    return start.length() > 2
+        && name.startsWith(start)
+        && name.substring(start.length()).chars().allMatch(Character::isLowerCase);
+  }
+
+  /** The one that was probably meant comes first. */
+  private static String listed(SortedSet<String> known, Optional<String> meant) {
+    return known.stream()
+            .sorted(Comparator.comparing(one -> !meant.equals(Optional.of(one))))
+            .limit(NAMED_MAX)
+            .map(UnknownProfiles::shortened)
+            .collect(Collectors.joining(", "))
+        + (known.size() > NAMED_MAX ? " and " + (known.size() - NAMED_MAX) + " more" : "");
+  }
+
+  private static String shortened(String name) {
+    return Ascii.truncate(name, NAME_CHARS_MAX, "...");
+  }
+}

@@ -1,0 +1,70 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.server.apply.Feature;
+import io.holdfast.server.member.usecase.InstanceReports;
+import io.holdfast.server.member.usecase.KeySearch;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.service.Requester;
+import java.util.List;
+
+/** Drafts whose target is a folder above applications, such as {@code config/} itself. */
+final class WideDrafts {
+  /** The layers are part of the record, which each step of a rollout reads and writes. */
+  private static final int LAYER_CHARS_MAX = 128 << 10;
+
+  private WideDrafts() {}
+
+  /** Gives a draft the layers of the applications that it changes, if its target is above them. */
+  static Rollout withReach(
+      RolloutReader reader, Requester who, Rollout draft, List<Change> changes) {
+    if (draft.isWide() || Layer.of(draft.target()).isPresent()) {
+      return draft;
+    }
+    List<String> layers =
+        changes.stream()
+            .flatMap(one -> Layer.of(one.key().toString()).stream())
+            .map(Layer::prefix)
+            .distinct()
+            .toList();
+    if (layers.isEmpty() || isApplication(reader, draft.place())) {
+      return draft;
+    }
+    if (layers.stream().mapToLong(String::length).sum() > LAYER_CHARS_MAX) {
+      who.notes()
+          .accept(
+              "accepted, but the draft has too many layers to appear in the inboxes and webhooks of their applications, or to have stages; split it");
+      return draft;
+    }
+    return draft.with(draft.draft().reaching(layers));
+  }
+
+  /** An application with a prefix of its own can have properties that start with config. */
+  private static boolean isApplication(RolloutReader reader, ApplicationKeys target) {
+    return KeySearch.hasKey(reader.view(), SchemaKey.prefixOf(target.target()) + "application/")
+        || new InstanceReports(reader.view()).dialect(target).isPresent();
+  }
+
+  /** The transaction fails if a rollout of a target above or below its own starts meanwhile. */
+  static void admit(
+      StepRunner steps, RolloutReader reader, Rollout started, Transaction transaction) {
+    String target = started.target();
+    if (started.isWide()) {
+      steps.commands().levels().require(Feature.WIDE_ROLLOUTS);
+      transaction.unlessWrittenSince(
+          KeyRange.prefix(RolloutKeys.ACTIVE + target), reader.revision());
+    }
+    for (int end = target.indexOf('/');
+        end < target.length() - 1;
+        end = target.indexOf('/', end + 1)) {
+      transaction.unlessChanged(RolloutKeys.active(target.substring(0, end + 1)));
+    }
+  }
+}

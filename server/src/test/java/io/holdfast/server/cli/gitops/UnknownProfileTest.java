@@ -1,0 +1,132 @@
+package io.holdfast.server.cli.gitops;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.server.cli.PutCommand;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Each command that takes a profile warns of one that does not exist. */
+@Tag("unit")
+@Tag("slow")
+@Timeout(300)
+class UnknownProfileTest extends GitOpsFixture {
+  private static final String WARNING =
+      "shop has no profile prdo; the known profiles are prod, dev";
+
+  @BeforeEach
+  void addShop() {
+    prefix += "config/";
+    put("shop/mode", "open");
+    put("shop,dev/mode", "test");
+    put("shop,prod/mode", "fast");
+  }
+
+  /** The driver's notes go to the process's standard error. */
+  private static Result withNotes(Supplier<Result> command) {
+    ByteArrayOutputStream notes = new ByteArrayOutputStream();
+    PrintStream original = System.err;
+    System.setErr(new PrintStream(notes, true, UTF_8));
+    try {
+      Result result = command.get();
+      return new Result(result.exit(), result.out(), result.err() + notes.toString(UTF_8));
+    } finally {
+      System.setErr(original);
+    }
+  }
+
+  private Result write(String key) {
+    return withNotes(() -> run(new PutCommand(), prefix + key, "1", ROOT)).exits(0);
+  }
+
+  private Result show(String application, String options) {
+    return admin("config show " + application + " --prefix=" + prefix + " " + options).exits(0);
+  }
+
+  @Test
+  void readsWarnAndPrintTheSameData() {
+    Result typo = show("shop", "--profile=prdo --format=env").says("warning: " + WARNING);
+    assertEquals(show("shop", "--format=env").out(), typo.out());
+    show("shop", "--profile=dev,staging").says("no profile staging").omits("no profile dev");
+    show("shop", "--profile=prod").omits("no profile");
+    admin("config history shop --profile=prdo --prefix=" + prefix).exits(0).says(WARNING);
+    admin("config rollback shop " + revision() + " --profile=prdo --prefix=" + prefix)
+        .exits(0)
+        .says(WARNING);
+  }
+
+  @Test
+  void everyOriginMakesAProfileKnown() {
+    put("shop/%named.mode", "1");
+    put("shop/application.yaml", "spring.config.activate.on-profile: section\nmode: 2");
+    put("application,eu/zone", "eu");
+    grant("granted", "shop", "instance", "granted");
+    store.put(
+        "holdfast/applications/" + URLEncoder.encode(prefix + "shop/", UTF_8),
+        "{\"format\":1,\"profiles\":[\"created+grouped\"],\"later\":true}");
+    store.put(
+        "holdfast/instances/shop/1",
+        "{\"prefixes\":[\"%sshop,running/\",\"%<sshop/\"]}".formatted(prefix));
+    show("shop", "--profile=named,section,eu,granted,created,grouped,running").omits("no profile");
+    show("shop", "--profile=other")
+        .says("are created, dev, granted, grouped, named, prod, running, section");
+  }
+
+  @Test
+  void aWriteWarnsOfATypoButNotOfANewProfile() {
+    assertEquals(
+        List.of(WARNING),
+        Administration.of(store)
+            .schemas()
+            .plan(List.of(KeyChange.put(prefix + "shop,prdo/a", "1")), Plan.Options.DEFAULT)
+            .notes());
+    write("shop,prod/a").omits("no profile");
+    write("shop,prdo/a").says(WARNING);
+    write("shop/%Dev.a").says("no profile Dev");
+
+    write("shop,production/a").says("no profile production");
+    write("application,dve/a").says("no known application has the profile dve");
+    write("shop,staging/a").omits("no profile");
+    requireApproval("shop,prod/");
+    write("shop,test/a").omits("no profile");
+    grant("shop-editors", "shop", "editor", "prod");
+    write("shop,qa/a").says("no profile qa");
+  }
+
+  @Test
+  void aDraftWarnsAndSoDoesPublishingItToNoInstance() {
+    store.put(
+        "holdfast/instances/shop/2",
+        "{\"prefixes\":[\"%sshop,prod/\",\"%<sshop/\"]}".formatted(prefix));
+    String options = " --application=shop --prefix=" + prefix + " --set=enabled=false --profile=";
+    withNotes(() -> admin("draft create kill" + options + "prdo")).exits(0).says(WARNING);
+    admin("draft diff kill").exits(0).says(WARNING);
+    withNotes(() -> admin("rollout start kill"))
+        .exits(0)
+        .says(WARNING, "no running instance reports that it reads " + prefix + "shop,prdo/");
+    admin("draft create right" + options + "prod").exits(0);
+    assertEquals("", withNotes(() -> admin("rollout start right")).exits(0).err());
+  }
+
+  @Test
+  void aUserLearnsOnlyOfProfilesThatTheyMayRead() {
+    put("billing,secret/a", "1");
+    String viewer = user("vic", "shop", "viewer", "dev");
+    grant("vic", "shop", "viewer", "stage");
+    admin("role grant-permission vic read " + prefix + "shop,x --prefix").exits(0);
+    show("shop", "--profile=xy " + viewer).says("the known profiles are dev, stage\n");
+    show("shop", "--profile=prod " + viewer).omits("no profile");
+    show("shop", "--profile=prdo " + viewer).omits("no profile");
+  }
+}
