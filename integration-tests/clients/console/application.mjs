@@ -199,6 +199,22 @@ await play({
     }
   },
 
+  async 'a team declares a name ordinary, and the history shows it'() {
+    await put('config/vault/llm.max-tokens', '4096');
+    await open('properties/config/vault');
+    await button('Edit llm.max-tokens').click();
+    await button('Mark as ordinary: llm.max-tokens').click();
+    await look('ordinary-name');
+    await confirm('Mark as ordinary');
+    await button('Mark as secret: llm.max-tokens').waitFor();
+    await button('Cancel the edit of llm.max-tokens').click();
+    await see('4096', main);
+    await link('History').click();
+    await see('llm.max-tokens is declared ordinary', main);
+    await look('declaration-history');
+    await assertMasked();
+  },
+
   async 'an application without a schema gets a property'() {
     await put('config/returns/days', '30');
     await link('Applications').click();

@@ -16,16 +16,6 @@ signing-key: |
 pool: 5
 `;
 
-/** Each has a secret in the sense of the class Secrets, and a part that stays visible. */
-const FORMS = [
-  ['{"user": "visible", "password": "hunter"}'], ['Bearer hunter', ''], ['visible?token=hunter'], ['jdbc:oracle:thin:app/hunter@visible'],
-  ['app:hunter@visible'], ['amqp://app:hun ter/hunter@visible'], ['visible=1\npassword hunter'], ['a.secret=one\\\nhunter\nvisible=1'],
-  ['tokens:\n- hunter\n- hunter\nvisible: 1'], ['env:\n  - name: DB_PASSWORD\n    value: hunter\n  - name: visible'],
-  ['{\n"credentials": {\n"a": "hunter",\n"b": "hunter"\n},\n"visible": 1\n}'], ['API_KEY="one\nhunter\nhunter"\nvisible=1'],
-  ['-----BEGIN PRIVATE KEY-----\nhunter\nhunter\n-----END PRIVATE KEY-----\nvisible'], ['<visible>\n<password>hunter</password>\n</a>'],
-  ['password: hunter\r\nvisible: 1\r\n'],
-];
-
 const assertMasked = async () => assert.doesNotMatch(await page.content(), /hunter/);
 const names = () => main.locator('td[data-label=Name]').allTextContents();
 
@@ -68,13 +58,18 @@ await play({
     assert.deepEqual(await stored('config/till/application.yaml'), {'': `${DOCUMENT}size: 6 `});
   },
 
-  async 'secrets in many forms'() {
-    const masked = await page.evaluate(async forms => {
-      const secrets = await import('./secrets.js');
-      return forms.map(([text]) => secrets.masked('plain', text));
-    }, [...FORMS, ['the token is optional'], ['mailto:a@example.org']]);
-    FORMS.forEach(([, visible = 'visible'], at) => assert.ok(!masked[at].includes('hunter') && masked[at].includes(visible), masked[at]));
-    assert.deepEqual(masked.slice(FORMS.length), ['the token is optional', 'mailto:a@example.org']);
+  async 'what a secret refers to is masked on every page, and a switch on none'() {
+    await put('config/kiosk/db.password', '${pg}');
+    await put('config/kiosk/pg', 'hunter5');
+    await put('config/kiosk/features.password-reset', 'true');
+    for (const address of ['properties/config/kiosk', 'folder/config/kiosk/', 'history/config/kiosk/', 'history-of/config/kiosk', 'text-of/config/kiosk',
+      'export/config/kiosk/', 'search/kiosk/', 'key/config/kiosk/pg', 'edit/config/kiosk/pg']) {
+      await page.goto('about:blank');
+      await open(address);
+      await see(address.endsWith('/pg') ? /••••••••/ : /true/, main);
+      await assertMasked();
+    }
+    await call('kv/deleterange', {key: btoa('config/kiosk/'), range_end: btoa('config/kiosk0')});
   },
 
   async 'a property is found in keys and documents'() {

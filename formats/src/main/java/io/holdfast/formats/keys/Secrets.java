@@ -2,8 +2,10 @@ package io.holdfast.formats.keys;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -41,12 +43,18 @@ public final class Secrets {
   private static final Pattern NAME =
       Pattern.compile(WORDS + "|" + LAST_WORDS + "(?=$|" + VALUE + ")");
 
+  /** The rest of a name, and the value true or false. */
+  private static final String SWITCH =
+      "[\\w.-]{0,100}+[\"']?[ \\t]{0,20}+[:=>][ \\t]{0,20}+[\"']?(?:true|false)[\"']?[ \\t]{0,20}+"
+          + "(?![^\\r\\n,;&}<])";
+
   /** A name in a document. An entry named {@code key} alone counts only if its value is long. */
   private static final Pattern IN_TEXT =
       Pattern.compile(
-          WORDS
-              + ("|" + LAST_WORDS + "(?=" + VALUE + ")")
-              + "|key(?<![\\w./-]key)(?=[\"']?[ \\t]{0,20}[:=][ \\t\"']{0,20}[^\\s\"']{16})");
+          ("(?:" + WORDS)
+              + ("|(?:" + LAST_WORDS + "|(?<![a-z\\d])(?:pass|pw|psk|creds))(?=" + VALUE + ")")
+              + "|key(?<![\\w./-]key)(?=[\"']?[ \\t]{0,20}[:=][ \\t\"']{0,20}[^\\s\"']{16})"
+              + (")(?!" + SWITCH + ")"));
 
   /** Each name of a secret contains one of these, which are much faster to look for. */
   private static final List<String> STEMS =
@@ -84,25 +92,9 @@ public final class Secrets {
 
   private static final Pattern BEYOND_ASCII = Pattern.compile("\\P{ASCII}++");
 
-  private Secrets() {}
+  private static final Pattern PRIVATE_MEMBER = Pattern.compile(SecretForms.PRIVATE_MEMBER);
 
-  /**
-   * The regular expressions for lowercase text, by name, for the web console. They must be valid in
-   * JavaScript and match the same there, apart from possessive quantifiers.
-   */
-  public static Map<String, String> patterns() {
-    return Map.of(
-        "name",
-        NAME.pattern(),
-        "inText",
-        IN_TEXT.pattern(),
-        "entry",
-        ENTRY.pattern(),
-        "userInfo",
-        USER_INFO.pattern(),
-        "token",
-        TOKEN.pattern());
-  }
+  private Secrets() {}
 
   /** Whether the text contains a word that names a secret. */
   public static boolean isName(String text) {
@@ -124,7 +116,46 @@ public final class Secrets {
 
   /** Whether a value contains a named secret, a URL with credentials, or a token. */
   public static boolean isIn(String value) {
-    return inAnyForm(value, Secrets::hasSecret);
+    return inAnyForm(value, Secrets::hasSecret)
+        || SecretForms.start(value, SecretForms.hasWebKey(value)) >= 0;
+  }
+
+  /** Whether a value is {@code true} or {@code false}, which no name makes a secret. */
+  public static boolean isSwitch(String value) {
+    String word = value.strip();
+    return word.equalsIgnoreCase("true") || word.equalsIgnoreCase("false");
+  }
+
+  /**
+   * Whether the property beside it shows that a property is a secret: the {@code name} beside a
+   * {@code value}, as in a list of environment variables, or the {@code kty} of a JSON Web Key.
+   */
+  public static boolean isLabeled(String name, Function<String, List<String>> valuesOf) {
+    String group = name.substring(0, name.lastIndexOf('.') + 1);
+    String member = name.substring(group.length());
+    return member.equals("value")
+        ? valuesOf.apply(group + "name").stream().anyMatch(Secrets::isName)
+        : PRIVATE_MEMBER.matcher(member).matches() && !valuesOf.apply(group + "kty").isEmpty();
+  }
+
+  static boolean hasEntry(String lowercase) {
+    return containsAny(lowercase, STEMS) && ENTRY.matcher(lowercase).find();
+  }
+
+  static Optional<MatchResult> firstName(String lowercase) {
+    return containsAny(lowercase, STEMS)
+        ? IN_TEXT.matcher(lowercase).results().findFirst()
+        : Optional.empty();
+  }
+
+  static Optional<MatchResult> firstToken(String lowercase) {
+    return containsAny(lowercase, TOKEN_STEMS)
+        ? TOKEN.matcher(lowercase).results().findFirst()
+        : Optional.empty();
+  }
+
+  static List<MatchResult> userInfos(String lowercase) {
+    return lowercase.indexOf('@') < 0 ? List.of() : USER_INFO.matcher(lowercase).results().toList();
   }
 
   private static boolean hasSecret(String text) {
@@ -144,7 +175,9 @@ public final class Secrets {
    * @param path the key after its layer
    */
   public static boolean isKey(String path, Stream<String> values) {
-    return isName(path) || values.anyMatch(Secrets::isIn);
+    List<String> all = values.toList();
+    boolean switches = !all.isEmpty() && all.stream().allMatch(Secrets::isSwitch);
+    return (isName(path) && !switches) || all.stream().anyMatch(Secrets::isIn);
   }
 
   /** Spring ignores the characters outside ASCII in a name, so they must not hide a word. */

@@ -34,9 +34,17 @@ public final class Application {
    *
    * @param unread the layers that may have further keys
    * @param markedSecrets the values that are secrets, whatever their name and the schema say
+   * @param markedOrdinary the values that their name alone does not make secrets
    */
-  public record Context(Predicate<String> unread, Predicate<StoredClaim> markedSecrets) {
+  public record Context(
+      Predicate<String> unread,
+      Predicate<StoredClaim> markedSecrets,
+      Predicate<StoredClaim> markedOrdinary) {
     public static final Context NONE = new Context(layer -> false, claim -> false);
+
+    public Context(Predicate<String> unread, Predicate<StoredClaim> markedSecrets) {
+      this(unread, markedSecrets, claim -> false);
+    }
   }
 
   private record Rules(Dialect dialect, boolean documents) {}

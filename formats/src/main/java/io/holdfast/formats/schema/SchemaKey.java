@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
  * holdfast/schemas/config/shop/&#64;mode
  * holdfast/schemas/config/shop/&#64;dialect
  * holdfast/schemas/config/shop/&#64;secret/NAME
+ * holdfast/schemas/config/shop/&#64;secret/ordinary/NAME
  * </pre>
  *
  * @param target the prefix or the single key that the schema applies to
@@ -31,7 +32,7 @@ public record SchemaKey(String target, Kind kind, String id) {
   private static final String ID = "[A-Za-z0-9._+-]{1,100}";
   private static final Pattern REST =
       Pattern.compile(
-          "json|mode|dialect|secret/[^/]{1,200}|application/"
+          "json|mode|dialect|secret/(?:ordinary/)?[^/]{1,200}|application/"
               + ID
               + "|running/"
               + ID
@@ -50,7 +51,12 @@ public record SchemaKey(String target, Kind kind, String id) {
     /** {@code spring} or {@code smallrye}, for an application that publishes no dialect. */
     DIALECT,
     /** Nothing: its name declares a property a secret, with all below it. */
-    SECRET
+    SECRET,
+    /**
+     * Nothing: its name declares that a property's name does not make it a secret. The permission
+     * to declare secrets covers its key, which earlier releases ignore.
+     */
+    ORDINARY
   }
 
   /** Where the dialect of an application is recorded. */
@@ -68,7 +74,7 @@ public record SchemaKey(String target, Kind kind, String id) {
     if (!rest.matches()) {
       return Optional.empty();
     }
-    String[] parts = rest.group().split("/", -1);
+    String[] parts = rest.group().replaceFirst("^secret/(?=ordinary/)", "").split("/", -1);
     return Optional.of(
         new SchemaKey(
             key.substring(PREFIX.length(), at),
@@ -81,9 +87,15 @@ public record SchemaKey(String target, Kind kind, String id) {
     String start = prefixOf(target) + kind.name().toLowerCase(Locale.ROOT);
     return switch (kind) {
       case APPLICATION, SECRET -> start + "/" + id;
+      case ORDINARY -> prefixOf(target) + "secret/ordinary/" + id;
       case RUNNING -> start + "/" + id + "/";
       case JSON, MODE, DIALECT -> start;
     };
+  }
+
+  /** Whether it declares a name secret or ordinary. */
+  public boolean isDeclaration() {
+    return kind == Kind.SECRET || kind == Kind.ORDINARY;
   }
 
   /** Whether it is the schema of a version that is yet to be deployed. */

@@ -3,6 +3,7 @@ package io.holdfast.formats.keys;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,69 @@ class SecretsTest {
     assertFalse(Secrets.isIn("auth:\n  enabled: true\n"));
     assertFalse(Secrets.isIn("a: 1\norder: by-key\n"));
     assertTrue(Secrets.isIn("aes:\n  key: 0123456789abcdef\n"));
+  }
+
+  /** Each has a secret, and a part that stays visible. */
+  private static final List<String> FORMS =
+      List.of(
+          "{\"user\": \"visible\", \"password\": \"hunter\"}",
+          "visible?token=hunter",
+          "jdbc:oracle:thin:app/hunter@visible",
+          "app:hunter@visible",
+          "amqp://app:hun ter/hunter@visible",
+          "visible=1\npassword hunter",
+          "a.secret=one\\\nhunter\nvisible=1",
+          "tokens:\n- hunter\n- hunter\nvisible: 1",
+          "env:\n  - name: DB_PASSWORD\n    value: hunter\n  - name: visible",
+          "{\n\"credentials\": {\n\"a\": \"hunter\",\n\"b\": \"hunter\"\n},\n\"visible\": 1\n}",
+          "API_KEY=\"one\nhunter\nhunter\"\nvisible=1",
+          "-----BEGIN PRIVATE KEY-----\nhunter\nhunter\n-----END PRIVATE KEY-----\nvisible",
+          "password: hunter\r\nvisible: 1\r\n",
+          "\u0130\u0130\u0130 visible password=hunter",
+          "visible=1\ndb.pass\u200bword=hunter",
+          "<visible>\n<password>hunter</password>\n</a>",
+          "<visible><db:Password>hunter</db:Password></visible>",
+          "<visible>\n<dsn>\nhunter\n</dsn>\n</a>",
+          "<visible><entry key=\"db.pw\"><![CDATA[hunter]]></entry></visible>",
+          "{\"kty\":\"RSA\",\"n\":\"visible\",\"d\":\"hunter\",\"p\":\"hunter\"}",
+          "{\n\"k\": \"hunter\",\n\"kid\": \"visible\",\n\"kty\": \"oct\"\n}",
+          "visible: Basic dTpodW50ZXI= hunter",
+          "visible --password hunter --port 1",
+          "[\"visible\", \"--api-key\", \"hunter\"]",
+          "Server=visible;Pass=hunter",
+          "visible:\n  pass: hunter");
+
+  @Test
+  void onlyTheSecretPartOfATextIsMasked() {
+    for (String text : FORMS) {
+      assertTrue(Secrets.isIn(text), text);
+      StringBuilder shown = new StringBuilder(text);
+      new SecretLines(text)
+          .spans()
+          .forEach(one -> shown.replace(one.from(), one.to(), "*".repeat(one.to() - one.from())));
+      assertTrue(shown.indexOf("hunter") < 0 && shown.indexOf("visible") >= 0, shown::toString);
+    }
+  }
+
+  @Test
+  void switchesAndSimilarFormsAreNoSecrets() {
+    Stream.of(
+            "the token is optional",
+            "mailto:a@example.org",
+            "Basic plan",
+            "basic settings",
+            "run --password --verbose",
+            "run --use-token true",
+            "bypass=cache;compass=north",
+            "<password/><b>text</b>",
+            "<use-password>false</use-password>",
+            "{\"kty\":\"RSA\",\"n\":\"abc\",\"e\":\"AQAB\"}",
+            "{\"password-reset\": true}",
+            "a=1\nfeatures.password-reset=false\n")
+        .forEach(value -> assertFalse(Secrets.isIn(value), value));
+    assertTrue(Secrets.isIn("password=true love"));
+    assertFalse(Secrets.isKey("password-reset", Stream.of("true", "False")));
+    assertTrue(Secrets.isKey("password-reset", Stream.of("true", "1234")));
   }
 
   @Test

@@ -15,6 +15,7 @@ public final class HistoryFeature implements GrpcFeature {
   public void install(FeatureContext context) {
     context.add(BindableService.class, new HistoryGrpcService(context));
     context.add(Notice.Source.class, new ChangeNotices(context));
+    context.add(Notice.Source.class, new DeclarationNotices(context.member()));
   }
 
   @Override

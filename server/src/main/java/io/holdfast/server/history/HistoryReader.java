@@ -1,6 +1,7 @@
 package io.holdfast.server.history;
 
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -153,6 +154,28 @@ final class HistoryReader {
         });
     Collections.reverse(entries);
     return entries;
+  }
+
+  /** By revision, the changes to the declarations of the applications that the caller may read. */
+  Map<Long, List<DeclarationChanges>> declarationsOf(Scope scope) {
+    Map<Long, List<DeclarationChanges>> found = new HashMap<>();
+    PinnedView view = new PinnedView(versions, store.revision(), bytes -> {});
+    for (ApplicationKeys owner : scope.keys().owners()) {
+      Key layer = DeclarationChanges.layerOf(owner);
+      long hiddenUntil = hiddenUntil(owner.target());
+      if (owner.equals(scope.keys()) || mayRead(owner.target())) {
+        for (UndoEntry entry : WorkMeter.part(() -> entriesOf(layer.toString()))) {
+          DeclarationChanges.of(table, view, layer, entry)
+              .filter(any -> entry.firstRevision() > hiddenUntil)
+              .ifPresent(
+                  one ->
+                      found
+                          .computeIfAbsent(entry.firstRevision(), first -> new ArrayList<>())
+                          .add(one));
+        }
+      }
+    }
+    return found;
   }
 
   /** To be asked after the layer's entries were read, as they may be evicted meanwhile. */

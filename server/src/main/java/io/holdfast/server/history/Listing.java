@@ -68,7 +68,10 @@ final class Listing {
       WorkMeter.part(() -> noteSecrets(reader.plan(scope, new TreeMap<>(), state.values(), false)));
     }
     HistoryListResponse.Builder page = HistoryListResponse.newBuilder();
-    for (Map.Entry<Long, Map<String, UndoEntry>> change : byRevision().entrySet()) {
+    Map<Long, List<DeclarationChanges>> declarations = reader.declarationsOf(scope);
+    SortedMap<Long, Map<String, UndoEntry>> changes = byRevision();
+    declarations.keySet().forEach(revision -> changes.putIfAbsent(revision, Map.of()));
+    for (Map.Entry<Long, Map<String, UndoEntry>> change : changes.entrySet()) {
       long revision = change.getKey();
       if (revision >= before) {
         change
@@ -79,7 +82,14 @@ final class Listing {
           || comparedBytes > PAGE_COMPARED_BYTES) {
         return page.setBefore(revision + 1).addAllNotes(reader.notes());
       } else {
-        undo(state, revision, change.getValue()).ifPresent(page::addEntries);
+        Optional<HistoryEntry> entry =
+            change.getValue().isEmpty()
+                ? Optional.empty()
+                : undo(state, revision, change.getValue());
+        for (DeclarationChanges declared : declarations.getOrDefault(revision, List.of())) {
+          entry = Optional.of(with(entry, declared));
+        }
+        entry.ifPresent(page::addEntries);
       }
     }
     for (String layer : layers) {
@@ -209,6 +219,26 @@ final class Listing {
                     scope.profile().isEmpty()
                         ? scope.keys().isOwn(key)
                         : key.startsWith(scope.layer()));
+  }
+
+  /** The origin describes the declarations, because clients of every release show it. */
+  private HistoryEntry with(Optional<HistoryEntry> known, DeclarationChanges declared) {
+    Plan.Application unchanged =
+        new Plan.Application(
+            scope.root(), scope.application(), Optional.empty(), List.of(), List.of());
+    Map<String, UndoEntry> write = Map.of(scope.keys().target(), declared.entry());
+    HistoryEntry.Builder entry =
+        known
+            .orElseGet(
+                () -> entry(declared.entry().firstRevision(), write, new TreeSet<>(), unchanged))
+            .toBuilder();
+    declared.changes().stream()
+        .limit(KEYS_MAX - entry.getKeysCount())
+        .forEach(one -> entry.addKeys(one.name().key()));
+    return entry
+        .setOrigin(
+            (entry.getOrigin().isEmpty() ? "" : entry.getOrigin() + "; ") + declared.summary())
+        .build();
   }
 
   private static HistoryEntry entry(

@@ -1,8 +1,6 @@
 package io.holdfast.server.rest;
 
-import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
-import io.holdfast.formats.keys.Secrets;
 import io.holdfast.server.snapshot.Sha256;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -18,7 +16,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
@@ -58,9 +55,6 @@ final class ConsolePages {
           "codemirror-json.js", CODEMIRROR + "javascript.js",
           "codemirror-properties.js", CODEMIRROR + "properties.js",
           "codemirror-spaces.js", CODEMIRROR + "trailingspace.js");
-
-  /** A generated module, so that the console recognizes secrets by the same rules as Java code. */
-  private static final String SECRET_PATTERNS = "secret-patterns.js";
 
   /** A generated module with the version of the libraries that belong to this member. */
   private static final String VERSION = "version.js";
@@ -117,8 +111,7 @@ final class ConsolePages {
   }
 
   private static boolean exists(String name) {
-    return name.equals(SECRET_PATTERNS)
-        || name.equals(VERSION)
+    return name.equals(VERSION)
         || LIBRARY.containsKey(name)
         || (NAME.matcher(name).matches()
             && ConsolePages.class.getResource("console/" + name) != null);
@@ -149,12 +142,7 @@ final class ConsolePages {
 
   private static Page read(String name) {
     try {
-      byte[] bytes =
-          switch (name) {
-            case SECRET_PATTERNS -> secretPatterns();
-            case VERSION -> version();
-            default -> resource(name);
-          };
+      byte[] bytes = name.equals(VERSION) ? version() : resource(name);
       byte[] digest = Sha256.newDigest().digest(bytes);
       return new Page(ByteString.copyFrom(bytes), HexFormat.of().formatHex(digest, 0, 8));
     } catch (IOException e) {
@@ -177,13 +165,5 @@ final class ConsolePages {
     }
     return ("export default '" + build.getProperty("version") + "';\n")
         .getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static byte[] secretPatterns() {
-    JsonObject patterns = new JsonObject();
-    // JavaScript has no possessive quantifiers.
-    new TreeMap<>(Secrets.patterns())
-        .forEach((name, pattern) -> patterns.addProperty(name, pattern.replace("}+", "}")));
-    return ("export default " + patterns + ";\n").getBytes(StandardCharsets.UTF_8);
   }
 }

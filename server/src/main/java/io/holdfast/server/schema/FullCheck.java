@@ -318,8 +318,9 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
         values,
         new Application.Context(
             layer -> !viewer.mayRead(KeyRange.prefix(layer)),
-            maskEncrypted
-                ? cache.markedSecrets(store, place)
-                : cache.declaredSecrets(store, place)));
+            cache
+                .secretsOf(store, viewer, place)
+                .or(claim -> maskEncrypted && cache.isMaskedByEncryption(claim.property().key())),
+            TeamSecrets.ordinary(store, place)));
   }
 }

@@ -75,7 +75,7 @@ public final class Planner {
     this.directory = check.directory();
   }
 
-  private static boolean isInternal(String key) {
+  static boolean isInternal(String key) {
     return key.startsWith(INTERNAL);
   }
 
@@ -200,12 +200,14 @@ public final class Planner {
 
   /** Empty for a key that belongs to no application. */
   public Optional<Layer> layerOf(Octets key) {
+    return layerOf(check.cache().index(), options.prefix(), key);
+  }
+
+  static Optional<Layer> layerOf(SchemaIndex index, Optional<String> prefix, Octets key) {
     String name = key.toString();
-    SchemaIndex index = check.cache().index();
     return isInternal(name)
         ? Optional.empty()
-        : options
-            .prefix()
+        : prefix
             .flatMap(root -> Layer.of(name, root))
             .or(() -> index.rootOf(key.toByteArray()).flatMap(root -> Layer.of(name, root)))
             .or(() -> Layer.of(name));

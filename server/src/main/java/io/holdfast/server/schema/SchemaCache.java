@@ -13,12 +13,17 @@ import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.schema.application.Declarations;
 import io.holdfast.server.schema.application.LayerIndex;
 import io.holdfast.server.schema.application.SecretNames;
+import io.holdfast.server.schema.application.SecretRule;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -28,6 +33,7 @@ import java.util.function.Supplier;
  */
 public final class SchemaCache {
   private static final long ENTRY_BYTES = 300;
+  private static final int NEWEST_MAX = 8;
   private static final long SECRETS_STEPS_MAX = 500_000_000;
 
   private record Cached<T>(T value, long revision, long heapBytes, Runnable release) {
@@ -145,8 +151,66 @@ public final class SchemaCache {
     return declaredSecrets(store, place).or(claim -> encrypted.test(claim.property().key()));
   }
 
-  /** The same, whether or not a value is encrypted. */
-  Predicate<StoredClaim> declaredSecrets(StoreView store, ApplicationKeys place) {
+  boolean isMaskedByEncryption(String key) {
+    return encrypted.test(key);
+  }
+
+  /**
+   * Tests whether a value is declared a secret, or whether a secret that the viewer may read refers
+   * to it under any profiles.
+   */
+  Predicate<StoredClaim> secretsOf(StoreView store, Viewer viewer, ApplicationKeys place) {
+    Supplier<Predicate<String>> own = Suppliers.memoize(() -> referenced(store, viewer, place));
+    Supplier<Predicate<String>> shared =
+        Suppliers.memoize(() -> referenced(store, viewer, place.shared()));
+    return declaredSecrets(store, place)
+        .or(claim -> (place.isOwn(claim.property().key()) ? own : shared).get().test(claim.name()));
+  }
+
+  /** The rule for an application's keys, with the newest schemas of each list of profiles. */
+  SecretRule secretRule(StoreView store, ApplicationKeys place, Predicate<StoredClaim> marked) {
+    Set<List<String>> profiles = new HashSet<>();
+    List<Declarations> versions = new ArrayList<>();
+    if (index.has(place.target())) {
+      for (StoredSchema one : catalog(store, place.target()).versions()) {
+        if (profiles.add(one.profiles()) || versions.size() < NEWEST_MAX) {
+          versions.add(parsed(store, one).declarations().orElseThrow());
+        }
+      }
+    }
+    return new SecretRule(
+        place,
+        new Application.Context(layer -> false, marked, TeamSecrets.ordinary(store, place)),
+        versions);
+  }
+
+  private Predicate<String> referenced(StoreView store, Viewer viewer, ApplicationKeys place) {
+    Function<ApplicationKeys, SecretRule> rules =
+        owner -> secretRule(store, owner, declaredSecrets(store, owner));
+    // The keys that were not read could refer to any name.
+    List<Predicate<String>> found = new ArrayList<>(List.of(name -> true));
+    Limit.attempt(
+        SECRETS_STEPS_MAX,
+        () -> found.set(0, references(store, place, rules).seenBy(viewer, place, rules)));
+    return found.get(0);
+  }
+
+  private SecretReferences references(
+      StoreView store, ApplicationKeys place, Function<ApplicationKeys, SecretRule> rules) {
+    // A root ends with a slash, so this is not the key of one.
+    String key = place.target() + "${}";
+    Cached<Predicate<String>> known = secrets.getIfPresent(key);
+    long since = known == null ? 0 : known.revision;
+    SecretReferences found = known == null ? SecretReferences.NONE : (SecretReferences) known.value;
+    if (since < store.revision()) {
+      found = found.update(store, place, since, index.isUnchanged(SchemaKey.PREFIX, since), rules);
+      secrets.put(key, new Cached<>(found, store.revision(), found.heapBytes()));
+    }
+    return found;
+  }
+
+  /** Like {@link #markedSecrets}, whether or not a value is encrypted. */
+  private Predicate<StoredClaim> declaredSecrets(StoreView store, ApplicationKeys place) {
     Supplier<Predicate<String>> own = Suppliers.memoize(() -> TeamSecrets.of(store, place));
     Supplier<Predicate<String>> shared = Suppliers.memoize(() -> secretsUnder(store, place.root()));
     return claim -> {

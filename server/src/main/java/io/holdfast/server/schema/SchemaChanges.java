@@ -135,7 +135,7 @@ final class SchemaChanges {
               Dialect.named(new String(value, StandardCharsets.UTF_8)).isPresent()
                   ? Optional.empty()
                   : Optional.of("the dialect must be spring or smallrye");
-          case SECRET -> TeamSecrets.problemWith(name);
+          case SECRET, ORDINARY -> TeamSecrets.problemWith(name);
           case RUNNING -> {
             catalogOf(name.target()).find(Catalog.schemaOf(name)).ifPresent(this::count);
             yield Optional.empty();

@@ -17,6 +17,7 @@ import io.holdfast.server.schema.usecase.ProfileCheck;
 import io.holdfast.server.schema.usecase.SchemaCheck;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
 import io.holdfast.server.service.PlanService;
+import io.holdfast.server.service.SecretService;
 import io.holdfast.server.service.WritePhase;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,7 @@ public final class SchemaFeature implements GrpcFeature {
         LayerList.Source.class,
         (store, caller) -> new LayerList(member, store, caller, directories.open(store, caller)));
     context.add(PlanService.class, new Plans(member, cache));
+    context.add(SecretService.class, new StoredSecrets(member, cache));
     context.add(EffectModel.class, new StoredEffects(member, cache));
     context.add(BindableService.class, new SchemasGrpcService(schemas));
   }

@@ -3,6 +3,7 @@ package io.holdfast.server.schema;
 import io.holdfast.formats.keys.NameScope;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.schema.SchemaKey;
@@ -10,12 +11,18 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** The properties that teams have declared secret with {@code holdfast schema secrets}. */
+/**
+ * The properties that teams have declared secret or ordinary with {@code holdfast schema secrets}.
+ */
 public final class TeamSecrets {
   private static final long NAME_BYTES = 400;
   private static final Pattern NOT_ONE_NAME = Pattern.compile("[*,\\s]");
@@ -30,17 +37,39 @@ public final class TeamSecrets {
   /** Those of an application and of the shared layer, whoever may read the declarations. */
   static Predicate<String> of(StoreView store, ApplicationKeys place) {
     List<String> names = new ArrayList<>();
-    for (ApplicationKeys owner : place.owners()) {
-      String start = new SchemaKey(owner.target(), SchemaKey.Kind.SECRET, "").key();
-      Catalog.forEachName(
-          store,
-          KeyRange.prefix(start),
-          (name, revision) -> {
+    place.owners().forEach(owner -> names.addAll(namesOf(store, owner, SchemaKey.Kind.SECRET)));
+    return NameScope.anyOf(names);
+  }
+
+  /**
+   * Tests whether the owner of a key has declared its property ordinary. That covers neither the
+   * properties below it nor the keys of another application, so it unmasks nothing unawares.
+   */
+  static Predicate<StoredClaim> ordinary(StoreView store, ApplicationKeys place) {
+    Map<ApplicationKeys, Set<String>> byOwner = new HashMap<>();
+    return claim ->
+        SecretReferences.includes(
+            byOwner.computeIfAbsent(
+                place.isOwn(claim.property().key()) ? place : place.shared(),
+                owner ->
+                    namesOf(store, owner, SchemaKey.Kind.ORDINARY).stream()
+                        .map(SpringNames::uniform)
+                        .collect(Collectors.toSet())),
+            claim.name());
+  }
+
+  private static List<String> namesOf(StoreView store, ApplicationKeys owner, SchemaKey.Kind kind) {
+    List<String> names = new ArrayList<>();
+    Catalog.forEachName(
+        store,
+        KeyRange.prefix(new SchemaKey(owner.target(), kind, "").key()),
+        (name, revision) -> {
+          if (name.kind() == kind && name.target().equals(owner.target())) {
             WorkMeter.hold(heapBytes(name.id()));
             names.add(name.id());
-          });
-    }
-    return NameScope.anyOf(names);
+          }
+        });
+    return names;
   }
 
   /** Those of the applications of which the viewer may read any key. */
@@ -77,8 +106,10 @@ public final class TeamSecrets {
         || NOT_ONE_NAME.matcher(name.id()).find()
         || SpringNames.visible(name.id()).isEmpty()) {
       return Optional.of(
-          "expected one property name without a profile or a wildcard; it includes all properties"
-              + " below it");
+          "expected one property name without a profile or a wildcard"
+              + (name.kind() == SchemaKey.Kind.SECRET
+                  ? "; it includes all properties below it"
+                  : ""));
     }
     return Optional.empty();
   }

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** {@code holdfast schema secrets} for one application. Each declaration is an empty key. */
-record DeclaredSecrets(String target) {
+record DeclaredSecrets(String target, SchemaKey.Kind kind) {
   /** Adds or removes the names, if there are any, and prints all that are declared afterwards. */
   int run(StoreOptions store, List<String> names, boolean remove) {
     if (remove && names.isEmpty()) {
@@ -44,15 +44,19 @@ record DeclaredSecrets(String target) {
                 change(connection, names, remove);
               }
               List<String> all = declared(connection);
-              String text =
-                  all.stream()
-                      .map(name -> TerminalText.line(name) + "\n")
-                      .collect(Collectors.joining());
               store.print(
                   new CommandOutput(
-                      text, JsonText.object("target", target, "secrets", all), Optional.empty()));
+                      all.stream()
+                          .map(name -> TerminalText.line(name) + "\n")
+                          .collect(Collectors.joining()),
+                      JsonText.object("target", target, isSecret() ? "secrets" : "ordinary", all),
+                      Optional.empty()));
               return 0;
             });
+  }
+
+  private boolean isSecret() {
+    return kind == SchemaKey.Kind.SECRET;
   }
 
   private void change(Connection connection, List<String> names, boolean remove) {
@@ -62,11 +66,20 @@ record DeclaredSecrets(String target) {
       if (remove && !present.contains(name)) {
         throw new CommandFailure(
             ExitCodes.FAILED,
-            TerminalText.line(name + " is not declared a secret of " + target),
+            TerminalText.line(
+                name
+                    + " is not declared "
+                    + (isSecret() ? "a secret of " : "ordinary in ")
+                    + target),
             "Run the command without names to list those that are.");
       }
       writes.add(
           remove ? DeleteRequest.of(KeyRange.single(keyOf(name))) : PutRequest.of(keyOf(name), ""));
+      if (!remove && !isSecret()) {
+        writes.add(
+            DeleteRequest.of(
+                KeyRange.single(new SchemaKey(target, SchemaKey.Kind.SECRET, name).key())));
+      }
     }
     connection.txn(new TxnRequest(List.of(), writes, List.of()));
   }
@@ -77,11 +90,12 @@ record DeclaredSecrets(String target) {
         .keyValues()
         .stream()
         .flatMap(pair -> SchemaKey.parse(pair.key().asUtf8()).stream())
+        .filter(key -> key.kind() == kind)
         .map(SchemaKey::id)
         .toList();
   }
 
   private String keyOf(String name) {
-    return new SchemaKey(target, SchemaKey.Kind.SECRET, name).key();
+    return new SchemaKey(target, kind, name).key();
   }
 }

@@ -10,6 +10,7 @@ import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.formats.schema.SchemaKey.Kind;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
@@ -284,13 +285,14 @@ public final class SchemaCommand extends Group {
 
   @Command(
       name = "secrets",
-      description = "Declare properties of an application secret, or list those that are declared.",
+      description = "Declare properties secret or ordinary, or list those that are declared.",
       footer = {
         "",
         "Examples:",
         "  holdfast schema secrets config/shop/ card.pin partner   # also partner.id",
         "  holdfast schema secrets config/application/ license     # in all applications",
         "  holdfast schema secrets config/shop/ partner --remove",
+        "  holdfast schema secrets config/shop/ llm.max-tokens --ordinary",
         "",
         "Plans, diffs, the history and the console mask their values for every user."
       })
@@ -305,8 +307,11 @@ public final class SchemaCommand extends Group {
               description = "A property. Those below it are included, and so are all spellings.")
           List<String> names,
       @Option(names = "--remove", description = "Remove the declarations of these names.")
-          boolean remove) {
-    return new DeclaredSecrets(ProfileLayers.asFolder(prefix))
+          boolean remove,
+      @Option(names = "--ordinary", description = "Exactly these names are not those of secrets.")
+          boolean ordinary) {
+    return new DeclaredSecrets(
+            ProfileLayers.asFolder(prefix), ordinary ? Kind.ORDINARY : Kind.SECRET)
         .run(store, names == null ? List.of() : names, remove);
   }
 

@@ -7,7 +7,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.driver.admin.ApplicationProperties;
+import io.holdfast.driver.admin.ApplicationProperties.Property;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredKey;
@@ -93,7 +93,7 @@ final class UnmaskCommand implements Callable<Integer> {
             encrypted.stream().anyMatch(range -> range.contains(key))
                 && !RecordKeys.contains(key.toByteArray())
                 && !UnmaskedKeys.cover(key.asUtf8(), unmasked::contains);
-    Map<Layer, Set<String>> secrets = new HashMap<>();
+    Map<Layer, Map<String, Boolean>> secrets = new HashMap<>();
     Set<String> names = new TreeSet<>();
     for (String prefix :
         target.isEmpty() ? List.of("") : ApplicationKeys.of(target).ownPrefixes()) {
@@ -111,10 +111,10 @@ final class UnmaskCommand implements Callable<Integer> {
                               : Layer.of(key, ApplicationKeys.of(target).root()))
                           .filter(one -> one.profile().map(Layer::isName).orElse(true));
                   if (layer.isPresent()) {
-                    Set<String> known =
+                    Map<String, Boolean> known =
                         secrets.computeIfAbsent(layer.get(), first -> secretsIn(connection, first));
                     namesIn(connection, layer.get(), pair)
-                        .filter(name -> !known.contains(name) && !Secrets.isName(name))
+                        .filter(name -> !known.getOrDefault(name, Secrets.isName(name)))
                         .forEach(name -> names.add(layer.get().prefix() + name));
                   } else if (!Secrets.isKey(key, Stream.of(pair.value().asUtf8()))) {
                     names.add(key);
@@ -156,14 +156,12 @@ final class UnmaskCommand implements Callable<Integer> {
         : key.entries().map(entry -> entry.name());
   }
 
-  private static Set<String> secretsIn(Connection connection, Layer layer) {
+  private static Map<String, Boolean> secretsIn(Connection connection, Layer layer) {
     return Administration.of(connection)
         .schemas()
         .properties(layer.root(), layer.application(), layer.profile().stream().toList(), false)
         .properties()
         .stream()
-        .filter(ApplicationProperties.Property::secret)
-        .map(ApplicationProperties.Property::name)
-        .collect(Collectors.toSet());
+        .collect(Collectors.toMap(Property::name, Property::secret));
   }
 }

@@ -4,8 +4,6 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Value;
-import io.holdfast.formats.keys.Secrets;
-import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
@@ -27,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -82,7 +79,7 @@ public final class HistoryCommand implements Callable<Integer> {
     String next =
         "/api/v1/history/" + URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
     while (next != null) {
-      JsonObject page = pages.get(next);
+      JsonObject page = pages.get(next, form == Form.simple && !reveal);
       page.getJsonArray("versions").forEach(version -> versions.add((JsonObject) version));
       next = page.getString("next");
     }
@@ -95,31 +92,18 @@ public final class HistoryCommand implements Callable<Integer> {
       Output.print(answer.encode() + "\n");
       return 0;
     }
-    return access.use(
-        action,
-        store -> {
-          print(versions, !reveal && isSecret(store, versions));
-          return 0;
-        });
+    if (reveal || versions.stream().anyMatch(one -> one.containsKey("secret"))) {
+      return print(versions, false);
+    }
+    return access.use(action, store -> print(versions, isSecret(store, versions)));
   }
 
-  /**
-   * Asks without the values that look like secrets: those mask only their own versions. Otherwise
-   * only the versions of a document differ, by their entries.
-   */
+  /** A member of an earlier release says it only in a preview, and for all versions together. */
   private boolean isSecret(Connection store, List<JsonObject> versions) {
-    Stream<Value> documents =
-        versions.stream()
-            .flatMap(version -> typed(version).stream())
-            .filter(one -> !Secrets.isIn(one.bytes().asUtf8()))
-            .filter(
-                one -> StoredDocument.of(key, one.contentType().map(Bytes::asUtf8)).isPresent());
     List<List<KeyChange>> revisions =
-        Stream.concat(Stream.of(new Value(Bytes.EMPTY, Optional.empty())), documents)
+        versions.stream()
+            .map(one -> List.of(new KeyChange(Bytes.utf8(key), typed(one), OptionalLong.empty())))
             .distinct()
-            .map(
-                one ->
-                    List.of(new KeyChange(Bytes.utf8(key), Optional.of(one), OptionalLong.empty())))
             .toList();
     return SecretKeys.among(store, revisions, Optional.empty(), note -> Notes.print(spec, note))
         .contains(key);
@@ -130,18 +114,15 @@ public final class HistoryCommand implements Callable<Integer> {
     return value(version).map(bytes -> new Value(bytes, type));
   }
 
-  private void print(List<JsonObject> versions, boolean secret) {
+  private int print(List<JsonObject> versions, boolean secret) {
     boolean anyMasked = false;
     for (int i = 0; i < versions.size(); i++) {
       JsonObject version = versions.get(i);
-      Optional<Bytes> before =
-          i + 1 < versions.size() ? value(versions.get(i + 1)) : Optional.empty();
+      JsonObject previous = i + 1 < versions.size() ? versions.get(i + 1) : new JsonObject();
+      Optional<Bytes> before = value(previous);
       Optional<Bytes> after = value(version);
       boolean masked =
-          secret
-              || (!reveal
-                  && Stream.concat(before.stream(), after.stream())
-                      .anyMatch(one -> Secrets.isIn(one.asUtf8())));
+          version.getBoolean("secret", secret) || previous.getBoolean("secret", secret);
       anyMasked |= masked;
       Output.print(
           title(version)
@@ -152,6 +133,7 @@ public final class HistoryCommand implements Callable<Integer> {
     if (anyMasked) {
       Notes.print(spec, RevealHint.TEXT);
     }
+    return 0;
   }
 
   private static String title(JsonObject version) {

@@ -97,8 +97,12 @@ public final class PreviewOptions {
       plan = copied.isEmpty() ? plan : SecretKeys.masking(plan, copied);
     }
     Layers layers = Layers.of(root());
+    // Without a preview of the store's own, nothing has examined the old values.
+    boolean guess =
+        !reveal
+            && preview.writes().stream().anyMatch(one -> one.action() == Preview.Action.UNKNOWN);
     Predicate<Change> masked =
-        one -> secrets.contains(one.key().asUtf8()) || (!reveal && one.looksSecret(layers));
+        one -> secrets.contains(one.key().asUtf8()) || (guess && one.looksSecret(layers));
     changes.show(masked);
     if (origin != null) {
       warnOfLostEncryption(changes, encrypted);

@@ -6,6 +6,8 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.ApplicationProperties;
+import io.holdfast.driver.admin.Schemas;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Secrets;
@@ -30,6 +32,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -109,7 +112,7 @@ public final class PullCommand implements Callable<Integer> {
   private boolean incomplete;
 
   /** The keys of the current application that give a property which the store masks. */
-  private Set<String> secretKeys = Set.of();
+  private Map<String, Boolean> secretKeys = Map.of();
 
   /** The lines that declare the secrets which are left out of the current application. */
   private final Set<String> omitted = new TreeSet<>();
@@ -193,21 +196,21 @@ public final class PullCommand implements Callable<Integer> {
                     "Name them with --application."));
   }
 
-  /** Only the store knows the secrets that a schema declares, and those that a secret refers to. */
-  private Set<String> secretKeys(Connection store, StoredApplication stored) {
-    Set<String> keys = new HashSet<>();
+  /** Whether each key holds a secret, as far as the store says it. */
+  private Map<String, Boolean> secretKeys(Connection store, StoredApplication stored) {
+    Map<String, Boolean> keys = new HashMap<>();
     for (String profile : stored.layers().keySet()) {
       List<String> active = profile.isEmpty() ? List.of() : List.of(profile);
       try {
-        Administration.of(store)
-            .schemas()
-            .propertiesToShow(options.root(), stored.name(), active, true, "")
-            .properties()
-            .stream()
-            .filter(property -> property.secret())
-            .flatMap(one -> Stream.concat(one.source().stream(), one.hidden().stream()))
-            .filter(source -> source.value().filter(PullCommand::isPlaceholder).isEmpty())
-            .forEach(source -> keys.add(source.key()));
+        Schemas schemas = Administration.of(store).schemas();
+        for (ApplicationProperties.Property one :
+            schemas
+                .propertiesToShow(options.root(), stored.name(), active, true, "")
+                .properties()) {
+          Stream.concat(one.source().stream(), one.hidden().stream())
+              .filter(source -> source.value().filter(PullCommand::isPlaceholder).isEmpty())
+              .forEach(source -> keys.merge(source.key(), one.secret(), Boolean::logicalOr));
+        }
       } catch (HoldfastException failed) {
         if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
           note(
@@ -226,7 +229,7 @@ public final class PullCommand implements Callable<Integer> {
               .toList();
       SecretKeys.of(store, shared, options.root())
           .filter(value -> value.value().filter(PullCommand::isPlaceholder).isEmpty())
-          .forEach(value -> keys.add(value.key()));
+          .forEach(value -> keys.put(value.key(), true));
     }
     return keys;
   }
@@ -343,13 +346,12 @@ public final class PullCommand implements Callable<Integer> {
     }
     String value = StoredLayer.valueOf(key, layer.all().get(key)).orElseThrow();
     return !isPlaceholder(value)
-        && (secretKeys.contains(layer.prefix() + key)
-            || Secrets.isName(layer.names().get(key))
-            || Secrets.isIn(value));
+        && secretKeys.getOrDefault(
+            layer.prefix() + key, Secrets.isKey(layer.names().get(key), Stream.of(value)));
   }
 
   private boolean hasSecret(StoredLayer layer, StoredKey document) {
-    return secretKeys.contains(layer.prefix() + document.key())
+    return secretKeys.getOrDefault(layer.prefix() + document.key(), false)
         || Secrets.isName(document.key().toString())
         || Secrets.isIn(PLACEHOLDER_LINE.matcher(layer.textOf(document)).replaceAll(""));
   }

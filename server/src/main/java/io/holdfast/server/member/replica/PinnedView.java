@@ -54,6 +54,11 @@ public record PinnedView(MvccStore store, long revision, ResultMeter meter) impl
   }
 
   @Override
+  public long compactRevision() {
+    return store.compactRevision();
+  }
+
+  @Override
   public void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor) {
     store.inspect(
         RangeQuery.builder(range).revision(revision).keysOnly(!withValues).build(),

@@ -13,6 +13,11 @@ public interface StoreView {
     return 0;
   }
 
+  /** The revision up to which deletions may have left no trace. */
+  default long compactRevision() {
+    return revision();
+  }
+
   /** Shows the keys of a range in order, one at a time. */
   void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor);
 

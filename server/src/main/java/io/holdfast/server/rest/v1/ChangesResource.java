@@ -60,6 +60,7 @@ public class ChangesResource {
   @Operation(
       operationId = "listChanges",
       summary = "List the revisions that changed a key or prefix, newest first")
+  @Parameter(ref = Masks.HEADER)
   public CompletionStage<Changes> list(
       @BeanParam KeyOrPrefix selection,
       @QueryParam("before")
@@ -153,11 +154,23 @@ public class ChangesResource {
   private CompletionStage<Changes> page() {
     exchange.page().keep(changes.bytes());
     return Authors.find(exchange, keys, changes.revisions())
+        .thenCompose(authors -> withMasks(changes.by(authors)))
         .thenApply(
-            authors ->
+            all ->
                 changes.hasDropped()
-                    ? new Changes(
-                        changes.by(authors), changes.revisions().min().orElseThrow(), null)
-                    : new Changes(changes.by(authors), null, compactRevision));
+                    ? new Changes(all, changes.revisions().min().orElseThrow(), null)
+                    : new Changes(all, null, compactRevision));
+  }
+
+  private CompletionStage<List<NewestChanges.Revision>> withMasks(
+      List<NewestChanges.Revision> revisions) {
+    Masks masks = new Masks(exchange);
+    for (NewestChanges.Revision revision : revisions) {
+      for (NewestChanges.KeyChange one : revision.keys()) {
+        masks.add(one.name(), one.before(), null);
+        masks.add(one.name(), one.after(), null);
+      }
+    }
+    return masks.find().thenApply(done -> revisions.stream().map(one -> one.with(masks)).toList());
   }
 }

@@ -39,9 +39,12 @@ public record Entry(
       @Schema(
               implementation = String.class,
               description = "Replaces value if the value is not valid UTF-8.")
-          ByteString valueBase64) {
+          ByteString valueBase64,
+      @JsonUnwrapped Masks.Mask mask) {
     public static Value of(ByteString value) {
-      return value.isValidUtf8() ? new Value(new Utf8Value(value), null) : new Value(null, value);
+      return value.isValidUtf8()
+          ? new Value(new Utf8Value(value), null, null)
+          : new Value(null, value, null);
     }
   }
 
@@ -93,6 +96,11 @@ public record Entry(
   Entry withValue(ByteString bytes, String type) {
     return new Entry(
         name, modRevision, createRevision, version, lease, Value.of(bytes), type, deleted, author);
+  }
+
+  Entry withContent(Value other) {
+    return new Entry(
+        name, modRevision, createRevision, version, lease, other, contentType, deleted, author);
   }
 
   Entry asDeleted() {

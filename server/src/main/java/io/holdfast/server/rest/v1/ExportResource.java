@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
@@ -102,7 +103,11 @@ public class ExportResource {
       @QueryParam("profile")
           @Parameter(
               description = "Include only the layers of these profiles, separated by commas.")
-          String profile) {
+          String profile,
+      @QueryParam("masked")
+          @DefaultValue("false")
+          @Parameter(description = "Mask the secrets. The file is then only for display.")
+          boolean masked) {
     List<String> prefixes;
     try {
       export = new Export(prefix, style, syntax, !noProfiles);
@@ -111,9 +116,19 @@ public class ExportResource {
       throw Problem.badRequest("invalid-parameter", invalid.getMessage());
     }
     reader = new PrefixReader(exchange, "export", prefixes, revision);
+    Function<SortedMap<Octets, StoredValue>, String> writer =
+        stored -> {
+          if (!masked) {
+            return write(stored);
+          }
+          MaskedExport masks = new MaskedExport(exchange, stored);
+          return style == Style.APPLICATION
+              ? masks.file(prefixes.get(0), syntax, write(stored))
+              : write(masks.values());
+        };
     return follow(Optional.ofNullable(dialect))
         .thenCompose(ready -> reader.read())
-        .thenCompose(stored -> exchange.work(fileBytes(stored), () -> write(stored)))
+        .thenCompose(stored -> exchange.work(fileBytes(stored), () -> writer.apply(stored)))
         .thenApply(file -> respond(Payload.text(syntax.mediaType(), file)));
   }
 

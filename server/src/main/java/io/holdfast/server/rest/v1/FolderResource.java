@@ -48,6 +48,7 @@ public class FolderResource {
   @Operation(
       operationId = "listFolders",
       summary = "List the folders and keys directly under a prefix, with / as the separator")
+  @Parameter(ref = Masks.HEADER)
   public CompletionStage<Level> list(
       @BeanParam Paging paging,
       @QueryParam("limit")
@@ -81,11 +82,13 @@ public class FolderResource {
               }
               return true;
             })
-        .thenApply(
+        .thenCompose(
             more -> {
               exchange.page().keep(bytes);
-              return new Level(
-                  paging.prefix(), range.revision(), folders, keys, more ? range.cursor() : null);
+              String after = more ? range.cursor() : null;
+              return Masks.addTo(keys, exchange)
+                  .thenApply(
+                      done -> new Level(paging.prefix(), range.revision(), folders, keys, after));
             });
   }
 

@@ -74,6 +74,7 @@ public class HistoryResource {
   @Operation(
       operationId = "history",
       summary = "List the versions and deletions of a key since the last compaction, oldest first")
+  @Parameter(ref = Masks.HEADER)
   public CompletionStage<History> history(
       @PathParam("key") @Parameter(description = KEY) String name,
       @QueryParam("from") @Min(1) @Parameter(description = "Start at this revision.") long from,
@@ -221,7 +222,11 @@ public class HistoryResource {
         "?from=" + (lastRevision + 1) + "&limit=" + limit + (values ? "" : "&values=false");
     String next =
         more ? exchange.linkNext("/history/" + PercentText.encode(key.text()) + query) : null;
-    return Authors.find(exchange, key.range(), versions.stream().mapToLong(Entry::modRevision))
+    return Masks.addTo(versions, exchange)
+        .thenCompose(
+            done ->
+                Authors.find(
+                    exchange, key.range(), versions.stream().mapToLong(Entry::modRevision)))
         .thenApply(
             authors -> {
               versions.replaceAll(

@@ -46,6 +46,7 @@ public class ListResource {
   @GET
   @Produces(ContentTypes.JSON)
   @Operation(operationId = "listKeys", summary = "List keys by prefix, sorted and paginated")
+  @Parameter(ref = Masks.HEADER)
   public CompletionStage<Page> list(
       @BeanParam Paging paging,
       @QueryParam("limit")
@@ -67,9 +68,13 @@ public class ListResource {
     paging.cursor().ifPresent(range::skip);
     return range
         .read(Math.min(PagedRange.STEP_KEYS, 2 * limit + 1), pair -> take(pair, limit, values))
-        .thenApply(
+        .thenCompose(
             more -> {
               exchange.page().keep(bytes);
+              return Masks.addTo(entries, exchange).thenApply(done -> more);
+            })
+        .thenApply(
+            more -> {
               exchange.setHeader("Holdfast-Revision", range.revision());
               if (!more) {
                 return new Page(paging.prefix(), range.revision(), entries, null, null);

@@ -17,7 +17,17 @@ public final class NewestChanges {
       long modRevision,
       @Schema(description = "The number of changed keys. At most 100 are listed.") int count,
       List<KeyChange> keys,
-      @JsonUnwrapped Authors.Author author) {}
+      @JsonUnwrapped Authors.Author author) {
+    Revision with(Masks masks) {
+      return new Revision(
+          modRevision,
+          count,
+          keys.stream()
+              .map(one -> new KeyChange(one.name, masks.on(one.before), masks.on(one.after)))
+              .toList(),
+          author);
+    }
+  }
 
   /** The old and the new value of a key; one is absent for a creation or deletion. */
   public record KeyChange(@JsonUnwrapped Entry.Key name, Entry.Value before, Entry.Value after) {}

@@ -36,6 +36,11 @@ import org.eclipse.microprofile.openapi.annotations.servers.Server;
         @Components(
             parameters = {
               @Parameter(
+                  name = Masks.HEADER,
+                  in = ParameterIn.HEADER,
+                  schema = @Schema(type = SchemaType.BOOLEAN),
+                  description = "With true, each value has the fields secret and masks."),
+              @Parameter(
                   name = "If-Match",
                   in = ParameterIn.HEADER,
                   schema = @Schema(type = SchemaType.STRING),

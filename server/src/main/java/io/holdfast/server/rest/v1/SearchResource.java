@@ -1,5 +1,6 @@
 package io.holdfast.server.rest.v1;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.mvccpb.KeyValue;
 import io.holdfast.formats.keys.PropertyName;
@@ -84,6 +85,7 @@ public class SearchResource {
   @GET
   @Produces(ContentTypes.JSON)
   @Operation(operationId = "search", summary = "Search key names and values, ignoring case")
+  @Parameter(ref = Masks.HEADER)
   public CompletionStage<Found> search(
       @QueryParam("text")
           @Parameter(
@@ -133,14 +135,16 @@ public class SearchResource {
                             paging.prefix(),
                             range.revision(),
                             scanned,
-                            found.stream().map(one -> entryOf(one.pair(), values)).toList(),
+                            new ArrayList<>(
+                                Lists.transform(found, one -> entryOf(one.pair(), values))),
                             more ? range.cursor() : null,
                             properties ? entries : null,
                             properties
                                 ? found.stream().flatMap(one -> placeOf(one).stream()).toList()
                                 : null);
                       });
-            });
+            })
+        .thenCompose(page -> Masks.addTo(page.keys(), exchange).thenApply(done -> page));
   }
 
   /** A content type can make the key before it a document, so it belongs to the same page. */

@@ -6,8 +6,13 @@ import io.holdfast.api.holdfastpb.KeyDiff;
 import io.holdfast.api.holdfastpb.TypedValue;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.v1.Entry;
+import io.holdfast.server.rest.v1.Masks;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** A page of the changes of a draft. Null fields are left out. */
@@ -33,6 +38,27 @@ public record DraftChanges(
   static DraftChanges of(DraftDiffResponse page, String next) {
     return new DraftChanges(
         page.getDraftId(), page.getKeysList().stream().map(DraftChanges::change).toList(), next);
+  }
+
+  CompletionStage<DraftChanges> with(Masks masks) {
+    for (DraftChange change : changes) {
+      Stream.of(change.before, change.after)
+          .filter(Objects::nonNull)
+          .forEach(side -> masks.add(change.name, side.content, side.contentType));
+    }
+    UnaryOperator<DraftValue> masked =
+        side -> side == null ? null : new DraftValue(masks.on(side.content), side.contentType);
+    UnaryOperator<DraftChange> change =
+        one ->
+            new DraftChange(
+                one.name,
+                masked.apply(one.before),
+                masked.apply(one.after),
+                one.conflict,
+                one.masked);
+    return masks
+        .find()
+        .thenApply(done -> new DraftChanges(draftId, changes.stream().map(change).toList(), next));
   }
 
   private static DraftChange change(KeyDiff key) {

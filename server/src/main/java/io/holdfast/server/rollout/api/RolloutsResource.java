@@ -19,6 +19,7 @@ import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.PercentText;
+import io.holdfast.server.rest.v1.Masks;
 import io.holdfast.server.rest.v1.Plan;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -131,6 +132,7 @@ public class RolloutsResource {
   @Operation(
       operationId = "listDraftChanges",
       summary = "List the changes of a draft, with old and new values")
+  @Parameter(ref = Masks.HEADER)
   public CompletionStage<DraftChanges> changes(
       @PathParam("name") String name,
       @QueryParam("draftId") @Parameter(description = Requests.DRAFT_ID) String draftId,
@@ -152,7 +154,8 @@ public class RolloutsResource {
             found ->
                 DraftChanges.of(
                     found,
-                    page + 1 < found.getParts() ? linkAfter(request, found.getDraftId()) : null));
+                    page + 1 < found.getParts() ? linkAfter(request, found.getDraftId()) : null))
+        .thenCompose(changes -> changes.with(new Masks(exchange)));
   }
 
   private String linkAfter(DraftDiffRequest request, String draftId) {

@@ -1,6 +1,5 @@
 package io.holdfast.server.rollout.usecase;
 
-import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.schema.SchemaKey;
@@ -12,7 +11,6 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.AssumedWrites;
-import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.member.usecase.HiddenValues;
@@ -36,8 +34,10 @@ import io.holdfast.server.service.Preview.Finding;
 import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.service.SecretService;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * One preview. It runs the checks that precede the chain of write checks and computes the plan, all
@@ -57,10 +56,11 @@ final class PreviewRun {
   /** A change is also held as an operation with its comparison, and as a message. */
   private static final long CHANGE_BYTES = 400;
 
-  private static final long SCAN_STEPS = 30;
+  /** The size of a request does not bound the values that it replaces, so few are held at once. */
+  private static final long STORED_BYTES_MAX = 1 << 20;
+
   private static final KeyRange SCHEMAS = KeyRange.prefix(SchemaKey.PREFIX);
   private static final KeyRange RESERVED = KeyRange.prefix(RolloutKeys.PREFIX);
-  private static final KeyRange DRAFT_DATA = KeyRange.prefix(RolloutKeys.DATA);
 
   private record Revision(
       List<Preview.Write> writes, Command.Txn txn, WritePreview preview, boolean mayWrite) {}
@@ -69,6 +69,8 @@ final class PreviewRun {
   private final Requester who;
   private final Permissions permissions;
   private final Previews.Request request;
+  private final SecretService secrets;
+  private final Set<String> masked = new HashSet<>();
   private final AssumedWrites written = new AssumedWrites();
   private final WritePreview.Series series;
   private final List<Revision> revisions = new ArrayList<>();
@@ -77,7 +79,8 @@ final class PreviewRun {
   private Plan plan;
   private Optional<String> draftId = Optional.empty();
 
-  PreviewRun(StepRunner steps, Requester who, Previews.Request request) {
+  PreviewRun(StepRunner steps, Requester who, Previews.Request request, SecretService secrets) {
+    this.secrets = secrets;
     this.steps = steps;
     this.who = who;
     this.permissions = steps.permissions(who.caller());
@@ -177,6 +180,7 @@ final class PreviewRun {
       addApproval(rollout, steps.approval(reader, all, permissions::mayRead), preview);
     }
     List<Preview.Write> writes = readable.stream().map(one -> write(one, one.before())).toList();
+    masked.addAll(MaskedKeys.among(secrets, who.caller(), Optional.of(rollout.root()), readable));
     revisions.add(new Revision(writes, transaction(preview, reader, checked), preview, mayWrite));
   }
 
@@ -302,32 +306,34 @@ final class PreviewRun {
   }
 
   private List<Preview.Write> writes(Function<Key, RolloutReader.Held> held, List<Change> changes) {
-    return changes.stream()
-        .map(
-            one ->
-                one.key().bytes().length > 0
-                        && permissions.mayRead(one.key())
-                        && !isHidden(one.key())
-                    ? write(one, held.apply(one.key()).value())
-                    : new Preview.Write(one.key(), Action.UNKNOWN, true, false))
-        .toList();
+    List<Preview.Write> writes = new ArrayList<>();
+    List<SecretService.Value> values = new ArrayList<>();
+    long storedBytes = 0;
+    for (Change one : changes) {
+      if (one.key().bytes().length > 0 && permissions.mayRead(one.key()) && !isHidden(one.key())) {
+        Optional<Value> before = held.apply(one.key()).value();
+        writes.add(write(one, before));
+        values.addAll(MaskedKeys.valuesOf(one.key(), before, one.after()));
+        storedBytes += before.map(value -> value.bytes().length()).orElse(0);
+      } else {
+        writes.add(new Preview.Write(one.key(), Action.UNKNOWN, true, false));
+      }
+      if (storedBytes > STORED_BYTES_MAX || writes.size() == changes.size()) {
+        masked.addAll(
+            WorkMeter.part(
+                () -> MaskedKeys.of(secrets, who.caller(), request.options().prefix(), values)));
+        values.clear();
+        storedBytes = 0;
+      }
+    }
+    return writes;
   }
 
-  /** The plan adds the secrets that neither a key's name nor its values show. */
-  private Preview.Write write(Change change, Optional<Value> before) {
-    Key key = change.key();
-    List<Value> values = Stream.concat(before.stream(), change.after().stream()).toList();
-    values.forEach(value -> WorkMeter.spend(SCAN_STEPS * value.bytes().length()));
-    boolean secret =
-        DRAFT_DATA.contains(key)
-            || new Masking(steps.member()).covers(key)
-            || Secrets.isKey(
-                key.toString().substring(layerOf(key).length()),
-                values.stream().map(value -> value.bytes().toString()));
+  private static Preview.Write write(Change change, Optional<Value> before) {
     Action changed = change.after().isEmpty() ? Action.DELETE : Action.UPDATE;
     Action action = before.isEmpty() ? Action.CREATE : changed;
     return new Preview.Write(
-        key, before.equals(change.after()) ? Action.NONE : action, secret, false);
+        change.key(), before.equals(change.after()) ? Action.NONE : action, false, false);
   }
 
   /** The later pages of a plan have no findings. */
@@ -362,7 +368,9 @@ final class PreviewRun {
                 new Preview.Write(
                     one.key(),
                     one.action(),
-                    one.secret() || plan.secrets().keys().contains(one.key().toString()),
+                    one.secret()
+                        || masked.contains(one.key().toString())
+                        || plan.secrets().keys().contains(one.key().toString()),
                     plan.secrets().unexamined().contains(one.key().toString())))
         .toList();
   }

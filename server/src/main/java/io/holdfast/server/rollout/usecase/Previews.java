@@ -9,6 +9,7 @@ import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.Preview;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.service.SecretService;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class Previews {
                         who.caller(),
                         memory,
                         store ->
-                            new PreviewRun(steps, who, request)
+                            new PreviewRun(steps, who, request, extensions.get(SecretService.class))
                                 .prepare(new RolloutReader(store), plans))
                     .thenCompose(PreviewRun::passChain));
   }

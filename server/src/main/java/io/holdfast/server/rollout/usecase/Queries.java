@@ -1,14 +1,11 @@
 package io.holdfast.server.rollout.usecase;
 
-import com.google.common.collect.Sets;
-import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
-import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
@@ -33,6 +30,7 @@ import io.holdfast.server.rollout.usecase.RolloutUseCases.Overlay;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService;
+import io.holdfast.server.service.SecretService;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -266,12 +264,13 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         permissions.caller(), revision, List.of(writes), options.withPrefix(rollout.root()));
   }
 
-  Diff diff(Name name, int part, PlanService plans) {
+  Diff diff(Name name, int part, SecretService secrets) {
     Rollout rollout = find(name);
     checkPart(part, rollout.draft().parts());
     boolean completed = rollout.state() == Rollout.State.COMPLETED;
     List<Change> changes = readable(rollout.draft().id(), part);
-    Set<String> declared = unmaskedSecrets(rollout, changes, plans);
+    Set<String> masked =
+        MaskedKeys.among(secrets, permissions.caller(), Optional.of(rollout.root()), changes);
     List<KeyDiff> keys =
         changes.stream()
             .map(
@@ -279,46 +278,9 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
                     new KeyDiff(
                         one,
                         !completed && reader.conflicts(one),
-                        declared.contains(one.key().toString()) || isSecret(rollout, one)))
+                        masked.contains(one.key().toString())))
             .toList();
     return new Diff(rollout.draft().id(), rollout.draft().parts(), keys);
-  }
-
-  /** Where encryption no longer masks a key, only a plan knows whether it is a declared secret. */
-  private Set<String> unmaskedSecrets(Rollout rollout, List<Change> changes, PlanService plans) {
-    Masking masking = new Masking(steps.member());
-    if (changes.stream()
-        .map(Change::key)
-        .noneMatch(key -> masking.isEncrypted(key) && !masking.covers(key))) {
-      return Set.of();
-    }
-    Plan.SecretKeys found =
-        plans
-            .ofChanges(
-                permissions.caller(),
-                reader.revision(),
-                List.of(
-                    Change.asWrites(changes.stream().map(Change::inverse).toList()),
-                    Change.asWrites(changes)),
-                new PlanService.Options(
-                    Optional.of(rollout.root()),
-                    Set.of(),
-                    Set.of(),
-                    List.of(),
-                    false,
-                    "",
-                    Optional.empty()))
-            .secrets();
-    return Sets.union(found.keys(), found.unexamined());
-  }
-
-  private boolean isSecret(Rollout rollout, Change change) {
-    int layer = rollout.place().ownLayerOf(change.key().toString()).orElse("").length();
-    return new Masking(steps.member()).covers(change.key())
-        || Secrets.isKey(
-            change.key().toString().substring(layer),
-            Stream.concat(change.before().stream(), change.after().stream())
-                .map(value -> value.bytes().toString()));
   }
 
   /** Parses no record: all chosen instances ask at the same moment. */

@@ -37,6 +37,7 @@ import io.holdfast.server.service.Plan;
 import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.service.SecretService;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -364,7 +365,7 @@ public final class RolloutUseCases {
   }
 
   public CompletionStage<Response<Diff>> diff(Requester who, Name name, int part) {
-    return query(who, queries -> queries.diff(name, part, extensions.get(PlanService.class)));
+    return query(who, queries -> queries.diff(name, part, extensions.get(SecretService.class)));
   }
 
   public CompletionStage<Response<Overlay>> overlay(Caller caller, String draftId, int part) {

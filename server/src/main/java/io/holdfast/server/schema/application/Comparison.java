@@ -276,12 +276,18 @@ public final class Comparison {
         names.add(claim.name());
         names.add(side.config.identity(claim.name()));
         if (!examined.contains(claim.name())
+            && isEntry(claim)
             && !keysWithSecrets.contains(key)
             && side.holdsSecret(claim.name())) {
           keysWithSecrets.add(key);
         }
       }
     }
+  }
+
+  /** False for the whole text of a document: its entries decide what is a secret. */
+  private static boolean isEntry(StoredClaim claim) {
+    return claim.property().isListed() || claim.rank().inDocument();
   }
 
   private static boolean differ(Optional<Plan.Value> from, Optional<Plan.Value> to) {
@@ -377,7 +383,7 @@ public final class Comparison {
       this.referenced =
           resolution.secretsAmong(
               config.claims().stream()
-                  .filter(claim -> claim.property().value().contains("${"))
+                  .filter(claim -> isEntry(claim) && claim.property().value().contains("${"))
                   .map(StoredClaim::name)
                   .collect(Collectors.toSet()));
       this.expansion =

@@ -1,13 +1,10 @@
 package io.holdfast.server.schema.application;
 
-import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
-import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,21 +16,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** An application's properties under one list of profiles, with what its schemas say of them. */
 final class Resolution {
-  private static final long SCAN_STEPS = 30;
-  private static final String VALUE = ".value";
-  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)");
-
-  private final Application stored;
   private final List<String> profiles;
 
   /** Those for these profiles first. */
   private final List<Declarations> versions;
 
   private final EffectiveConfig config;
+  private final SecretRule secrets;
   private Map<String, List<StoredClaim>> claims;
 
   /**
@@ -43,7 +35,6 @@ final class Resolution {
    * @param declared the schemas to apply, the newest first
    */
   Resolution(Application stored, List<String> profiles, List<Declarations> declared) {
-    this.stored = stored;
     this.profiles = profiles;
     versions =
         declared.stream()
@@ -54,6 +45,7 @@ final class Resolution {
             .toList();
     config =
         versions.isEmpty() ? stored.resolve(profiles) : versions.get(0).resolve(stored, profiles);
+    secrets = new SecretRule(stored.place(), stored.context(), versions);
   }
 
   EffectiveConfig config() {
@@ -102,10 +94,7 @@ final class Resolution {
     found.forEach(name -> secrets.add(config.identity(name)));
     while (!found.isEmpty()) {
       for (String value : valuesOf(found.pop())) {
-        REFERENCE
-            .matcher(value)
-            .results()
-            .map(reference -> reference.group(1))
+        SecretRule.referencesIn(value).stream()
             .filter(name -> secrets.add(config.identity(name)))
             .forEach(found::add);
       }
@@ -113,36 +102,18 @@ final class Resolution {
     return secrets;
   }
 
-  /** By its name, its declaration or one of its values. */
+  /** Whether any of its values is a secret, also a hidden one. */
   boolean isSecret(String name) {
-    for (String value : valuesOf(name)) {
-      WorkMeter.spend(SCAN_STEPS * value.length());
-      if (Secrets.isIn(value)) {
-        return true;
-      }
-    }
-    for (StoredClaim claim : claimsOn(name)) {
-      if (stored.context().markedSecrets().test(claim)) {
-        return true;
-      }
-    }
     // The value may come from another spelling, or be joined from the elements of a list.
-    if (config.isMarkedSecret(name)) {
-      return true;
-    }
-    // As in a list of environment variables: {name: DB_PASSWORD, value: ...}.
-    boolean labeled =
-        name.endsWith(VALUE)
-            && valuesOf(name.substring(0, name.length() - VALUE.length()) + ".name").stream()
-                .anyMatch(Secrets::isName);
-    return Secrets.isName(name)
-        || (config.dialect() == Dialect.SPRING && Secrets.isName(config.identity(name)))
-        || labeled
-        || has(name, Trait.SECRET)
-        || (config.dialect() == Dialect.SPRING
-            && versions.stream()
-                .anyMatch(
-                    one -> one instanceof SpringDeclarations spring && spring.isSecret(name)));
+    List<StoredClaim> all = new ArrayList<>(claimsOn(name));
+    config.winner(name).filter(winner -> !all.contains(winner)).ifPresent(all::add);
+    return all.isEmpty()
+        ? secrets.isSecret(name)
+        : all.stream()
+            .anyMatch(
+                claim ->
+                    secrets.isSecret(claim, this::valuesOf)
+                        || SecretRule.hasSecretForm(claim.property().value()));
   }
 
   private List<String> valuesOf(String name) {

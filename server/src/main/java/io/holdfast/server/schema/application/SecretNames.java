@@ -7,7 +7,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The properties that any of some schemas declares a secret. Thread-safe once it is filled. */
+/**
+ * The properties that any of some schemas declares a secret, although their names do not show it.
+ * Thread-safe once it is filled.
+ */
 public final class SecretNames implements Predicate<String> {
   /** Covers a node of the index for each segment. */
   private static final long BYTES_PER_CHAR = 50;
@@ -20,12 +23,15 @@ public final class SecretNames implements Predicate<String> {
 
   public void addFrom(Declarations declarations) {
     for (PropertySchema property : declarations.schema().properties()) {
+      if (!property.is(Trait.SECRET) || SecretRule.looksSecret(property.name())) {
+        continue;
+      }
       if (declarations instanceof SpringDeclarations) {
-        if (property.is(Trait.SECRET) && springNames.add(property.name())) {
+        if (springNames.add(property.name())) {
           heapBytes += BYTES_PER_CHAR * property.name().length();
           relaxed.add(property.name(), "");
         }
-      } else if (property.is(Trait.SECRET) && names.add(property.name())) {
+      } else if (names.add(property.name())) {
         heapBytes += BYTES_PER_CHAR * property.name().length();
         if (property.name().contains("*")) {
           wildcards.add(property.name(), "");

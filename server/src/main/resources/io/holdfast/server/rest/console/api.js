@@ -38,7 +38,7 @@ const TOKEN = `holdfast-token${PREFIX}`;
 const KEYS_MAX = 10_000;
 
 async function send(path, options, token) {
-  const headers = {...options.headers, ...(token && {Authorization: `Bearer ${token}`})};
+  const headers = {'Holdfast-Masks': 'true', ...options.headers, ...(token && {Authorization: `Bearer ${token}`})};
   // no-store: values must not stay in the browser's cache on disk.
   const answer = await fetch(location.origin + PREFIX + path, {...options, headers, cache: 'no-store'}).catch(() => {
     throw new Refusal(503, {title: 'The member is unreachable.'});

@@ -67,11 +67,11 @@ class CodeEditor {
   /**
    * Masks the secrets that the text has now, and returns whether there are any. What is typed later stays visible.
    *
-   * @param {function(string[])} spansOf gives the [from, to] of the secret in each line, or undefined
+   * @param spans the [from, to] of the secret in each line, or undefined
    */
-  mask(spansOf) {
+  mask(spans) {
     this.#editor.operation(() => {
-      this.#masks = spansOf(this.value.split('\n')).flatMap((span, line) => (span
+      this.#masks = spans.flatMap((span, line) => (span
         ? [this.#editor.markText({line, ch: span[0]}, {line, ch: span[1]}, {replacedWith: element('span', {class: 'mask'}, MASK)})] : []));
     });
     return this.#masks.length > 0;

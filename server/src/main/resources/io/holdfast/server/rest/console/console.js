@@ -16,7 +16,7 @@ import {loadRights, rights} from './rights.js';
 import {rolloutPage} from './rollout.js';
 import {rolloutsPage} from './rollouts.js';
 import {searchPage} from './search.js';
-import {loadDeclaredSecrets, maskAll, revealSwitch} from './secrets.js';
+import {maskAll, revealSwitch} from './secrets.js';
 import * as sso from './sso.js';
 import {readTenants, tenantsPage} from './tenants.js';
 import {exportPage, importPage, promotePage} from './transfer.js';
@@ -38,7 +38,7 @@ const PAGES = new Map(Object.entries({
   key: {render: entryPage, title: 'Key', inTree: 'key'},
   edit: {render: editPage, title: 'Edit', inTree: 'key'},
   search: {render: searchPage, title: 'Search'},
-  applications: {render: applicationsPage, title: 'Applications', section: 'applications', hasValues: false},
+  applications: {render: applicationsPage, title: 'Applications', section: 'applications'},
   ...APPLICATION_PAGES,
   inbox: {render: inboxPage, title: 'Inbox', section: 'inbox'},
   rollouts: {render: rolloutsPage, title: 'Rollouts', section: 'rollouts'},
@@ -46,7 +46,7 @@ const PAGES = new Map(Object.entries({
   leases: {render: leasesPage, title: 'Leases', section: 'leases'},
   audit: {render: auditPage, title: 'Audit log', section: 'audit'},
   backups: {render: backupsPage, title: 'Backups', section: 'backups'},
-  members: {render: membersPage, title: 'Members', section: 'members', hasValues: false},
+  members: {render: membersPage, title: 'Members', section: 'members'},
   tenants: {render: tenantsPage, title: 'Tenants', section: 'tenants'},
   users: {render: usersPage, title: 'Access', section: 'users'},
 }));
@@ -55,8 +55,6 @@ const byId = id => document.getElementById(id);
 const main = byId('page');
 const tree = new Tree(byId('tree'));
 let showing;
-/** Settles when the declared secrets are known. That takes a request for each schema, so it waits for a page with values. */
-let secrets;
 
 async function show() {
   showing?.abort();
@@ -64,7 +62,7 @@ async function show() {
   const {signal} = showing;
   const [route, filter = ''] = location.hash.split('?');
   const [, kind = 'applications', ...path] = route.split('/');
-  const {render, title, inTree, section = 'keys', hasValues = true} = PAGES.get(kind) ?? PAGES.get('folder');
+  const {render, title, inTree, section = 'keys'} = PAGES.get(kind) ?? PAGES.get('folder');
   byId('keys').hidden = section !== 'keys';
   for (const link of byId('sections').children) {
     link.ariaCurrent = link.dataset.section === section ? 'true' : null;
@@ -74,9 +72,6 @@ async function show() {
   try {
     const name = decodeURIComponent(path.join('/'));
     document.title = [name, title, 'Holdfast'].filter(Boolean).join(' – ');
-    if (hasValues) {
-      await (secrets ??= loadSecrets());
-    }
     tree.reveal(inTree, inTree ? name : '');
     content = await render(name, signal, decodeURIComponent(filter));
   } catch (failure) {
@@ -101,19 +96,10 @@ async function navigate() {
   }
 }
 
-/** A failure must not keep a page from opening. Secrets are then recognized by their names, and the next check tries again. */
-const loadSecrets = () => loadDeclaredSecrets().catch(failure => failure.isPassing || say(`Cannot read the schemas: ${failure.message}`));
-const reloadSecrets = throttled(() => secrets && loadSecrets());
-
 /** Rights and the cluster's health are no keys, so no watch tells of them. */
 const check = throttled(async () => {
   try {
     const hasNewRights = await loadRights();
-    if (hasNewRights && secrets) {
-      await (secrets = loadSecrets());
-    } else {
-      reloadSecrets();
-    }
     if (hasNewRights || !showing) {
       showAccount();
       watch(rights.roots);
@@ -201,7 +187,8 @@ window.addEventListener('pageshow', ({persisted}) => persisted && rights.user &&
 // Why a button's action failed.
 window.addEventListener('unhandledrejection', ({reason}) => say(reason.message, 15_000));
 
-onChange(key => key?.startsWith('holdfast/schemas/') && reloadSecrets());
+// Schemas and declarations decide what is masked.
+onChange(key => /^holdfast\/schemas\/.*@(secret|application)\//.test(key) && changed());
 showTheme();
 await api.finishSso();
 every(CHECK_MILLIS, check);

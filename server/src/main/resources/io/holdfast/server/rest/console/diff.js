@@ -91,11 +91,11 @@ function row(all, at, shown) {
 }
 
 /** Replaces each line with its masked form; an unchanged line is masked if it is secret on either side. */
-function withMasks(all, key, isSecret) {
+function withMasks(all, sides) {
   const result = all.map(entry => ({...entry}));
-  for (const absent of ['added', 'removed']) {
+  for (const [absent, side] of [['added', sides[0]], ['removed', sides[1]]].filter(([, one]) => one?.value !== undefined)) {
     const places = [...all.keys()].filter(at => all[at].kind !== absent);
-    maskedLines(key, places.map(at => all[at].line), isSecret).forEach((line, index) => {
+    maskedLines(side).forEach((line, index) => {
       if (line !== all[places[index]].line) {
         result[places[index]].line = line;
       }
@@ -105,7 +105,7 @@ function withMasks(all, key, isSecret) {
 }
 
 /** Shows what changes from one entry to another, either of which may be absent; unchanged lines only near a change. */
-export function difference({key, before, after, isSecret}) {
+export function difference({before, after}) {
   if (sameValue(before, after)) {
     return note('The value is unchanged.');
   }
@@ -117,7 +117,7 @@ export function difference({key, before, after, isSecret}) {
     return note('The binary values differ.');
   }
   const places = [...all.keys()].filter(at => near[at] || near[at - 1] || at === 0);
-  const hidden = withMasks(all, key, isSecret);
+  const hidden = withMasks(all, [before, after]);
   const shown = sides.every(lines => lines.length <= 1) ? shownValue : shownLines;
   return concealed(places.some(at => near[at] && hidden[at].line !== all[at].line), mask => element('div', {class: 'diff'},
     places.slice(0, LINES_MAX).map(at => (near[at] ? row(mask ? hidden : all, at, shown) : element('div', {class: 'quiet'}, '…'))),

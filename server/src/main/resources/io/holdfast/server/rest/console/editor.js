@@ -7,7 +7,7 @@ import {creating} from './layers.js';
 import {LITERAL, expansionWarning} from './literal.js';
 import {throttled} from './live.js';
 import {APPLIED, review, sameEntry} from './review.js';
-import {isSecretKey, secretSpans} from './secrets.js';
+import {secretSpans, withMasks} from './secrets.js';
 import {hasInvisible} from './text.js';
 
 const TYPES = {
@@ -58,7 +58,7 @@ async function editor({page, key, before, isNew, back}, signal) {
   const verdict = element('span', {class: 'quiet', role: 'status'});
   const validate = validation(area, verdict, typed);
   validate();
-  const mask = () => area.mask(lines => secretSpans(typed().key, lines));
+  const mask = async () => area.value !== '' && area.mask(secretSpans(...await withMasks([{...typed(), value: area.value}])));
   const leave = target => {
     drafts.delete(page);
     location.replace(target);
@@ -78,7 +78,7 @@ async function editor({page, key, before, isNew, back}, signal) {
   },
   drafts.has(page) && note('Unsaved draft restored. Cancel discards it.'),
   isNew && field('Key (use slashes for folders)', name), area.field,
-  bar(field('Content type', type), mask() && revealButton(area, mask), verdict),
+  bar(field('Content type', type), await mask() && revealButton(area, mask), verdict),
   bar(submit('Review changes'), button('Cancel', () => leave(back)), element('kbd', {class: 'quiet'}, 'Ctrl+Enter')));
   made.addEventListener('input', () => {
     unpark();
@@ -144,8 +144,11 @@ async function schemaProblems({key, value, contentType}) {
   return [...violations.map(shown('bad')), ...warnings.map(shown('warn'))];
 }
 
+const isWholeSecret = ({secret, masks}) => secret && !masks;
+
 const warningAbout = async entry => [
   ...(hasInvisible(entry.key) ? ['The key has leading, trailing or invisible whitespace.'] : []),
-  ...(isSecretKey(entry.key) && entry.contentType !== LITERAL && !mayBeDocument(entry) ? [expansionWarning(entry.value, 'choose the content type “Literal text”')] : []),
+  ...(entry.contentType !== LITERAL && !mayBeDocument(entry) && isWholeSecret(...await withMasks([entry]))
+    ? [expansionWarning(entry.value, 'choose the content type “Literal text”')] : []),
   ...(await syntaxProblems(entry)).map(({message}) => message),
 ].filter(Boolean).join(' — ') || undefined;

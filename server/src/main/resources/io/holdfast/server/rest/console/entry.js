@@ -8,7 +8,7 @@ import {livePart, within} from './live.js';
 import {renameButton} from './rename.js';
 import {review} from './review.js';
 import {mayChange} from './rights.js';
-import {MASK, concealed, concealedValue, isSecretKey} from './secrets.js';
+import {MASK, concealed, concealedValue, withMasks} from './secrets.js';
 import {shownValue} from './text.js';
 
 const HEXADECIMAL_BYTES_MAX = 4096;
@@ -16,7 +16,7 @@ const HEXADECIMAL_BYTES_MAX = 4096;
 export const entryPage = (key, signal) => [
   livePart(signal, within({key}), async () => {
     const entry = await api.read(key);
-    return entry ? present(entry) : [heading(key, editLink(key, 'Create')), note('This key does not exist.')];
+    return entry ? present(...await withMasks([entry])) : [heading(key, editLink(key, 'Create')), note('This key does not exist.')];
   }),
   element('h2', {}, 'History'),
   historyOf({key}, signal),
@@ -35,8 +35,8 @@ function present(entry) {
       button('Download', () => download(key.split('/').pop() || 'value', new Blob([bytes], {type: 'application/octet-stream'}))),
       mayChange({key}) ? [renameButton({key}), button('Delete', () => review('Delete key', 'Delete', [{key, before: entry}]), {class: 'danger'})]
         : badge('read-only')),
-    isText ? concealedValue(key, value, text => region(shownValue(text)))
-      : concealed(isSecretKey(key), mask => region(mask ? MASK : hexadecimal(bytes))),
+    isText ? concealedValue(entry, text => region(shownValue(text)))
+      : concealed(entry.secret, mask => region(mask ? MASK : hexadecimal(bytes))),
     !isText && note('Binary value, shown in hexadecimal. To change it, use ', element('code', {}, 'holdfast put'), '.'),
     facts([['Revision', entry.modRevision], ['Version', entry.version], ['Size', size(bytes.length)],
       ['Content type', entry.contentType], ['Lease', entry.lease && element('a', {href: address('leases', entry.lease)}, entry.lease)]]),

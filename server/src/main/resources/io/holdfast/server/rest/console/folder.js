@@ -30,7 +30,7 @@ export function folderPage(prefix, signal) {
   });
   const sorting = new Sorting({
     Name: nameOf,
-    Value: scope => scope.counted?.count ?? (scope.value && masked(scope.key ?? '', scope.value)),
+    Value: scope => scope.counted?.count ?? (scope.value && masked(scope)),
     Revision: scope => scope.modRevision,
   }, () => {
     wanted = ROWS_MAX;
@@ -73,17 +73,17 @@ async function list(prefix, limit) {
 
 function row(prefix, scope) {
   if (scope.keyBase64) {
-    return [['base64: ', element('code', {}, scope.keyBase64)], valueCell(atob(scope.keyBase64), scope), scope.modRevision];
+    return [['base64: ', element('code', {}, scope.keyBase64)], valueCell(scope), scope.modRevision];
   }
   const name = shownName(nameOf(scope).slice(prefix.length) || nameOf(scope));
   return scope.key === undefined
     ? [element('a', {href: address('folder', scope.prefix), class: 'key folder'}, name),
       scope.counted && element('span', {class: 'quiet'}, keysIn(scope.counted)), null]
-    : [[keyLink(scope.key, name), scope.lease && [' ', badge('leased')]], valueCell(scope.key, scope), scope.modRevision];
+    : [[keyLink(scope.key, name), scope.lease && [' ', badge('leased')]], valueCell(scope), scope.modRevision];
 }
 
-function valueCell(key, {value, valueBase64}) {
-  return valueBase64 ? badge('binary') : value !== undefined && concealedValue(key, value, text => element('code', {}, excerpt(text)));
+function valueCell(entry) {
+  return entry.valueBase64 ? badge('binary') : entry.value !== undefined && concealedValue(entry, text => element('code', {}, excerpt(text)));
 }
 
 async function deleteAll(prefix) {

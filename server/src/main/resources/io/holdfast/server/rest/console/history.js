@@ -40,7 +40,7 @@ function revisionItem(scope, change, isNewest) {
   const items = keys.map(one => element('div', {class: 'change'},
     scope.key === undefined && bar(one.key === undefined ? `base64: ${one.keyBase64}`
       : keyLink(one.key, shownName(one.key.slice(scope.prefix.length) || one.key)), kindOf(one)),
-    difference({...one, key: one.key ?? atob(one.keyBase64)})));
+    difference(one)));
   const others = count(change.count - UNFOLDED_KEYS, 'more key');
   return element('li', {class: 'card'},
     bar(element('strong', {}, `Revision ${revision}`), scope.key !== undefined && kindOf(keys[0]),

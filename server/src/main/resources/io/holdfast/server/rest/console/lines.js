@@ -5,9 +5,9 @@ import {bar, button, element, form, note, submit} from './dom.js';
 import {revealButton} from './editor.js';
 import {creating} from './layers.js';
 import {LITERAL, expansionWarning, typeFor} from './literal.js';
-import {addressOf, layerOf, readProperties, sourcesOf} from './places.js';
+import {addressOf, layerOf} from './places.js';
 import {APPLIED, changesBetween, review} from './review.js';
-import {MASK, masked} from './secrets.js';
+import {MASK, withMasks} from './secrets.js';
 import {keyLink} from './text.js';
 
 const AS_WRITTEN = {format: 'properties', names: 'keys', encoding: 'UTF-8', asWritten: true, inlineProfiles: true};
@@ -24,12 +24,11 @@ const escapedName = name => escaped(name).replace(/[ =:#!]|(?<=\[)]/g, '\\$&');
 const escapedValue = value => escaped(value).replace(/^ /, '\\ ');
 
 /** Resolves with {stored, listed, others, secrets}: all keys by name, those with a line, those without, and the secret ones of the listed. */
-async function readLayer(place, layer) {
-  const [stored, {properties}] = await Promise.all([api.readAll({prefix: layer}), readProperties(place)]);
-  const declared = new Set(properties.filter(({secret}) => secret).flatMap(sourcesOf).map(({key}) => key));
+async function readLayer(layer) {
+  const stored = await api.readAll({prefix: layer});
   const {listed = [], others = []} = Object.groupBy([...stored.values()].filter(({key}) => !key.endsWith('/')),
     ({value}) => (value === undefined || /\n./s.test(value) ? 'others' : 'listed'));
-  return {stored, listed, others, secrets: listed.filter(({key, value}) => value !== '' && (declared.has(key) || masked(key, value) !== value))};
+  return {stored, listed, others, secrets: listed.filter(({value, secret = true}) => value !== '' && secret)};
 }
 
 /** For each line, the [from, to] of its value if that is a secret. */
@@ -39,12 +38,12 @@ function spansOf(lines, layer, secrets) {
   return lines.map(line => {
     const [start, name] = /^\s*((?:\\.|[^\\=:\s])*)\s*[=:]?\s*/s.exec(line);
     const value = line.slice(start.length);
-    return value !== '' && (names.has(name) || values.has(value) || masked(layer + name, value) !== value) ? [start.length, line.length] : undefined;
+    return value !== '' && (names.has(name) || values.has(value)) ? [start.length, line.length] : undefined;
   });
 }
 
 /** A user who cannot see a secret may damage it unawares, so such a change must be selected in the review. */
-function guarded(change, secrets) {
+function guarded(change, secrets, typed) {
   const {key, before, after} = change;
   if (after?.value.includes(MASK)) {
     throw new Error(`The value of ${key} contains the mask ${MASK}. Enter the real value, or undo the edit of that line.`);
@@ -56,36 +55,38 @@ function guarded(change, secrets) {
   } else if (wasSecret && after.value.includes(before.value)) {
     return {...change, isSecret, skipped: true, warning: 'Your text is added to the old secret, and does not replace it. Select it if you mean that.'};
   }
-  const expands = after && after.contentType !== LITERAL && (isSecret || masked(key, after.value) !== after.value);
+  const expands = after && after.contentType !== LITERAL && (isSecret || typed.secret);
   return {...change, isSecret, warning: expands ? expansionWarning(after.value, 'edit it under Properties, and select “Literal”') : change.warning};
 }
 
 /** Compares with the state that the text began from, so that other clients' changes stay, or conflict. */
-function changesOf(parsed, layer, {stored, listed, secrets}) {
+async function changesOf(parsed, layer, {stored, listed, secrets}) {
   const wanted = new Map(stored);
   listed.forEach(({key}) => wanted.delete(key));
   for (const {key: name, value} of parsed) {
     const before = stored.get(layer + name);
     wanted.set(layer + name, before?.value === value ? before : {value, contentType: typeFor(value, before?.contentType === LITERAL, before)});
   }
-  return changesBetween(stored, wanted, true).map(change => guarded(change, secrets));
+  const changes = changesBetween(stored, wanted, true);
+  const typed = await withMasks(changes.map(({key, after}) => ({...after, key})));
+  return changes.map((change, at) => guarded(change, secrets, typed[at]));
 }
 
 export async function textTab(place, signal) {
   const layer = layerOf(place);
-  const start = drafts.get(layer)?.start ?? await readLayer(place, layer);
+  const start = drafts.get(layer)?.start ?? await readLayer(layer);
   const original = start.listed.map(({key, value}) => `${escapedName(key.slice(layer.length))}=${escapedValue(value)}\n`).join('');
   const area = await codeEditor(`Keys of ${layer}`, drafts.get(layer)?.text ?? original, signal);
   area.highlight('properties');
   area.element.addEventListener('input', () => (area.value === original ? drafts.delete(layer) : drafts.set(layer, {start, text: area.value})));
-  const mask = () => area.mask(lines => spansOf(lines, layer, start.secrets));
+  const mask = () => area.mask(spansOf(area.value.split('\n'), layer, start.secrets));
   const leave = () => {
     drafts.delete(layer);
     location.hash = addressOf('properties', place);
   };
   const made = form(async () => {
     const {keys, messages: [, ...warnings]} = await api.parse(AS_WRITTEN, area.value);
-    const changes = changesOf(keys, layer, start);
+    const changes = await changesOf(keys, layer, start);
     const outcome = await review(`Review the changes to ${place.application}`, 'Save', changes,
       {prefix: place.prefix, update: creating(changes), notes: warnings.map(({text}) => text)});
     if (outcome === APPLIED) {

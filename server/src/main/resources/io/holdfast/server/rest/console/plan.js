@@ -19,9 +19,8 @@ function side(change, value, place) {
   if (!value) {
     return quiet('not set');
   }
-  const property = {name: change.name, secret: change.secret, source: value};
-  return [shownProperty(property, value.value ?? ''),
-    value.expanded !== undefined && element('div', {class: 'value'}, quiet('expands to'), shownProperty(property, value.expanded)),
+  return [shownProperty(change, value.value ?? ''),
+    value.expanded !== undefined && element('div', {class: 'value'}, quiet('expands to'), shownProperty(change, value.expanded)),
     note('in ', layerName(value.layer, place))];
 }
 

@@ -7,11 +7,11 @@ import {changedEdits, changesOf, editsOf, hasKeyIn, isLiteralNow, writableLayers
 import {REPORTS, readReports} from './instances.js';
 import {creating} from './layers.js';
 import {isExpanded} from './literal.js';
-import {onChange, throttled} from './live.js';
+import {changed, onChange, throttled} from './live.js';
 import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readProperties, secretsOf, sourcesOf} from './places.js';
 import {review} from './review.js';
 import {mayChange, mayCreateIn} from './rights.js';
-import {isSecretKey, loadDeclaredSecrets} from './secrets.js';
+import {withMasks} from './secrets.js';
 import {Sorting, compare} from './sorting.js';
 import {keyLink, relaxed, shownName} from './text.js';
 import {inputFor, layerName, openValue, quiet, rulesOf, shownProperty, typeOf} from './values.js';
@@ -362,12 +362,13 @@ class PropertyTable {
       reveal.textContent = isHidden ? 'Reveal' : 'Hide';
       reveal.ariaLabel = `${reveal.textContent} ${name}`;
     });
-    const declaration = `${secretsOf(this.#place)}${name}`;
-    const mark = !secret && mayChange({key: declaration}) && small('Mark as secret', async () => {
-      if (await markAsSecret(name, declaration)) {
-        change({property: {...edit.property, secret: true}})();
+    const verb = secret ? 'Mark as ordinary' : 'Mark as secret';
+    const mark = mayChange({key: secretsOf(this.#place) + name}) && small(verb, async () => {
+      if (await declare(name, verb, secretsOf(this.#place), secret)) {
+        const [found] = await withMasks([{key: edit.layer + edit.property.path, value: edit.value}], this.#place.prefix);
+        change({property: {...edit.property, secret: found.secret}})();
       }
-    }, `Mark as secret: ${name}`);
+    }, `${verb}: ${name}`);
     return [control, bar(cancel, reveal, mark, hasKeyIn(edit.property, edit.layer) && small('Remove', change({isRemoved: true})),
       ['select-one', 'number', 'date'].includes(control.type) && small('As text', change({isFreeText: true}), `Edit ${name} as text`), literal)];
   }
@@ -386,7 +387,8 @@ class PropertyTable {
       const known = this.#current(name);
       this.#filter.value = known ? name : this.#filter.value;
       this.#view.value = known ? 'all' : this.#view.value;
-      await this.#begin(known ?? {name, path, secret: isSecretKey(folderOf(this.#place) + path), instances: {}}, !known);
+      const [{secret}] = await withMasks([{key: folderOf(this.#place) + path}], this.#place.prefix);
+      await this.#begin(known ?? {name, path, secret, instances: {}}, !known);
     }
   }
 
@@ -402,10 +404,13 @@ class PropertyTable {
   }
 }
 
-const markAsSecret = (name, key) => ask(`Mark ${name} as secret`, 'Mark as secret', async () => {
-  await api.call('kv/put', {key: toWire(prefixRange(key)).key});
-  await loadDeclaredSecrets();
-}, note('It will be masked in all profiles, with the properties below it. To undo this, use ', element('code', {}, 'holdfast schema secrets --remove'), '.'));
+/** The declaration of an ordinary name replaces that of a secret. */
+const declare = (name, verb, start, isOrdinary) => ask(`Mark ${name} as ${isOrdinary ? 'ordinary' : 'secret'}`, verb, async () => {
+  const [secret, ordinary] = [name, `ordinary/${name}`].map(rest => ({key: toWire(prefixRange(start + rest)).key}));
+  await api.call('kv/txn', {success: [{requestPut: isOrdinary ? ordinary : secret}, {requestDeleteRange: isOrdinary ? secret : ordinary}]});
+  changed();
+}, note(isOrdinary ? 'Its name will no longer mask it, in any profile. It stays masked in the shared layers, if it contains credentials, or if a secret refers to it.'
+  : 'It will be masked in all profiles, with the properties below it.', ' The history records this.'));
 
 function reachOf(layer) {
   const {application, profile} = placeOf(layer);

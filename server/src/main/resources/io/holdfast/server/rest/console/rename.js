@@ -3,7 +3,6 @@ import * as api from './api.js';
 import {address, ask, button, field, input, note} from './dom.js';
 import {APPLIED, review, sparingLeases} from './review.js';
 import {mayChange, nameOf} from './rights.js';
-import {isSecretKey} from './secrets.js';
 
 export const renameButton = scope => button('Rename', async () => {
   let target;
@@ -11,8 +10,8 @@ export const renameButton = scope => button('Rename', async () => {
   const isPlanned = await ask(`Rename ${nameOf(scope)}`, 'Review changes', async data => {
     target = scope.key === undefined ? data.get('name').replace(/\/?$/, '/') : data.get('name');
     changes = await renaming(scope, target);
-  }, field('New name', input('name', {value: nameOf(scope), required: true, class: 'key'})), note('The history stays with the old name.',
-    isSecretKey(nameOf(scope)) && ' Under a name that does not look like a secret’s, the value is no longer masked.'));
+  }, field('New name', input('name', {value: nameOf(scope), required: true, class: 'key'})),
+  note('The history stays with the old name. Under another name, a secret may no longer be masked.'));
   const keys = changes?.filter(({movedTo}) => movedTo).map(({movedTo}) => movedTo.slice(target.length));
   if (isPlanned && await review(`Rename to ${target}`, 'Rename', changes, {update: {source: nameOf(scope), target, keys, move: true}}) === APPLIED) {
     location.hash = address(scope.key === undefined ? 'folder' : 'key', target);
@@ -37,6 +36,6 @@ async function renaming(scope, target) {
       throw new Error(`The key ${movedTo} already exists. Delete it first, or choose another name.`);
     }
     const deletion = sparingLeases({key, before: entry, movedTo});
-    return [{key: movedTo, after: entry, lease: entry.lease, skipped: deletion.skipped, isSecret: isSecretKey(key) || undefined}, deletion];
+    return [{key: movedTo, after: entry, lease: entry.lease, skipped: deletion.skipped}, deletion];
   });
 }

@@ -12,7 +12,7 @@ import {DEFAULT_PREFIX, prefixOf} from './places.js';
 import {planView} from './plan.js';
 import {findingList, isApproval, readPreview} from './preview.js';
 import {mayChange} from './rights.js';
-import {masked, revealSwitch} from './secrets.js';
+import {revealSwitch, withMasks} from './secrets.js';
 import {shownName} from './text.js';
 import {REQUEST_BYTES_MAX, jsonBytes, postInParts} from './uploads.js';
 
@@ -38,8 +38,18 @@ const actionOf = ({before, after}, write) => write?.action ?? (after ? (before &
 
 export const kindOf = (change, write) => badge(...ACTIONS[actionOf(change, write)][0]);
 
-/** Where the secret lines of a value can be told from the others, only they are masked. */
-const hasMaskedLines = ({key, before, after}) => [before, after].every(entry => !entry?.value || masked(key, entry.value) !== entry.value);
+const maskedWhole = entry => entry && {...entry, secret: true, masks: undefined};
+
+const maskedAsBoth = (secret, other) => (other.secret && String(secret.masks) !== String(other.masks) ? maskedWhole(other) : secret);
+
+/** Resolves with each change's [before, after, their before]. A copied value also keeps the masks of the key that it comes from. */
+async function maskedSides(changes, prefix) {
+  const sides = changes.map(({key, before, after, theirs}) =>
+    [...[before, after, theirs?.before].map(entry => entry && {...entry, key}), after?.key && after.key !== key && after]);
+  const found = (await withMasks(sides.flat().filter(Boolean), prefix)).values();
+  return sides.map(all => all.map(entry => entry && found.next().value))
+    .map(([before, after, theirs, source]) => [before, source?.secret ? maskedAsBoth(source, after) : after, theirs]);
+}
 
 const exceedsRevision = ({kind, key}) => kind === 'size' && key === undefined;
 
@@ -116,6 +126,8 @@ class Review {
   #needsApproval = false;
   /** For each change that is shown, the function that renders it with its write. */
   #items = new Map();
+  /** By change, its values with their masks. */
+  #sides = new Map();
   /** The check that is under way. Nothing can be confirmed until its result is shown. */
   #checking;
   #verb;
@@ -175,7 +187,9 @@ class Review {
     const corrections = await this.#correct(this.#changes).catch(obstacle => ({...NO_CORRECTIONS, obstacle}));
     if (this.#checking === own) {
       this.#showCorrections(corrections);
-      const preview = await this.#readPreview().catch(failure => ({...NO_PREVIEW, failure}));
+      const unknown = [...this.#items.keys()].filter(change => !this.#sides.has(change));
+      const [preview, sides] = await Promise.all([this.#readPreview().catch(failure => ({...NO_PREVIEW, failure})), maskedSides(unknown, this.#prefix)]);
+      unknown.forEach((change, at) => this.#sides.set(change, sides[at]));
       if (this.#checking === own) {
         this.#checking = undefined;
         this.#showPreview(preview);
@@ -266,12 +280,15 @@ class Review {
     });
     const [kind, values] = [element('span'), element('div')];
     this.#items.set(change, write => {
-      const shown = {...change, isSecret: change.isSecret || (write?.secret && !hasMaskedLines(change)) || undefined};
+      const sides = this.#sides.get(change);
+      // Only the preview knows all changes, one of which may make this value a secret.
+      const isWhole = change.isSecret || (write?.secret && sides.some(side => side?.value && !side.secret));
+      const [old, wanted, former] = isWhole ? sides.map(maskedWhole) : sides;
       fill(kind, kindOf(change, change.skipped ? undefined : write));
-      fill(values, theirs && [note('Their change:'), difference({...shown, before: theirs.before, after: before}), note('Your change, compared with theirs:')],
-        difference(shown));
+      fill(values, theirs && [note('Their change:'), difference({before: former, after: old}), note('Your change, compared with theirs:')],
+        difference({before: old, after: wanted}));
     });
-    if (this.#writes.has(key)) {
+    if (this.#sides.has(change)) {
       this.#items.get(change)(this.#writes.get(key));
     }
     return element('div', {class: 'change'},

@@ -3,7 +3,6 @@ import * as api from './api.js';
 import {ask, element, field, note} from './dom.js';
 import {placeOf} from './places.js';
 import {review} from './review.js';
-import {masked} from './secrets.js';
 import {inputFor} from './values.js';
 
 const FIELDS_MAX = 200;
@@ -27,7 +26,7 @@ export async function revise(draft, path) {
   }
   const fields = (await readChanges(path, draft)).map(change => {
     const {key, after} = change;
-    const control = after?.value !== undefined && inputFor({name: key, secret: masked(key, after.value) !== after.value}, after.value);
+    const control = after?.value !== undefined && inputFor({name: key, secret: after.secret !== false}, after.value);
     return {...change, control, start: control.value};
   });
   if (await ask(`Revise ${draft.name}`, 'Review changes', async () => {}, draft.rejection && element('p', {class: 'notice warn'}, draft.rejection.message),

@@ -247,6 +247,6 @@ function changeItem(change) {
   const {key, keyBase64, before, after, conflict} = change;
   return element('div', {class: 'change'},
     bar(key === undefined ? `base64: ${keyBase64}` : keyLink(key), kindOf(change), conflict && badge('conflict', 'bad')),
-    difference({...change, key: key ?? atob(keyBase64)}),
+    difference(change),
     before && after && before.contentType !== after.contentType && note(`The content type changes from ${before.contentType} to ${after.contentType}.`));
 }

@@ -5,7 +5,7 @@ import {readLayers} from './catalog.js';
 import {badge, button, count, element, fill, note, problem} from './dom.js';
 import {DEFAULT_PREFIX, addressOf, readSchemas} from './places.js';
 import {rights} from './rights.js';
-import {concealed, isSecretKey, masked, maskedLines} from './secrets.js';
+import {concealed, masked, maskedLines, withMasks} from './secrets.js';
 import {keyLink, relaxed, shownName, shownPart} from './text.js';
 
 const FOUND_STEP = 100;
@@ -69,9 +69,9 @@ async function findApplications(text) {
  * A match within a secret does not count, because the result would confirm it to an onlooker. Nor does one in the name of
  * an application alone, which would list all its properties.
  */
-function isMatch({key, value = ''}, entries, place, wanted) {
+function isMatch(entry, entries, place, wanted) {
   const isOnlyApplication = place && placeInName(place.application, wanted) >= 0 && placeInName(place.property ?? '', wanted) < 0;
-  return entries.length > 0 || placeOf(masked(key, value), wanted) >= 0 || (!isOnlyApplication && placeInName(unquoted(key), unquoted(wanted)) >= 0);
+  return entries.length > 0 || placeOf(masked(entry), wanted) >= 0 || (!isOnlyApplication && placeInName(unquoted(entry.key), unquoted(wanted)) >= 0);
 }
 
 /** Links a property to its row in the application's table, and a document to the table. */
@@ -89,16 +89,16 @@ const placeOf = (text, wanted) => text.toLowerCase().indexOf(wanted.toLowerCase(
 
 const placeInName = (name, wanted) => relaxed(name).indexOf(relaxed(wanted));
 
-function result({key, value = ''}, properties, place, wanted) {
-  const lines = value.split(/\r\n?|\n/);
-  const hiddenLines = maskedLines(key, lines);
-  const hidden = masked(key, value);
+function result(entry, properties, place, wanted) {
+  const {key, value = ''} = entry;
+  const [lines, hiddenLines] = [value, maskedLines(entry).join('\n')].map(text => text.split(/\r\n?|\n/));
+  const hidden = masked(entry);
   const entries = mask => properties.map(({name, line}) => element('div', {class: 'entry'},
     element('span', {class: 'key'}, highlightedName(name, wanted)), element('span', {class: 'quiet'}, `line ${line}`),
     element('code', {}, shownPart(((mask ? hiddenLines : lines)[line - 1] ?? '').trim().slice(0, 2 * CONTEXT_LENGTH)))));
   const whole = mask => element('code', {}, highlighted(mask ? hidden : value, wanted, CONTEXT_LENGTH));
   return element('li', {}, place ? placeLine(place, key, wanted) : keyLink(key, highlightedName(key, wanted)), properties.length > 0
-    ? concealed(isSecretKey(key) || properties.some(({line}) => hiddenLines[line - 1] !== lines[line - 1]), entries)
+    ? concealed(properties.some(({line}) => hiddenLines[line - 1] !== lines[line - 1]), entries)
     : concealed(hidden !== value, whole));
 }
 
@@ -118,7 +118,7 @@ async function* search(text) {
         yield part;
       } while (part.after);
     } else {
-      const keys = [...(await api.readAll({key})).values()];
+      const keys = await withMasks([...(await api.readAll({key})).values()]);
       yield {lookedAt: keys.length, keys: keys.filter(({value = ''}) => placeOf(value, text) >= 0 || placeInName(key, text) >= 0)};
     }
   }

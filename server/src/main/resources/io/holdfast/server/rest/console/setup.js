@@ -6,7 +6,7 @@ import {prefixRange, toWire} from './bytes.js';
 import {changed, livePart, throttled} from './live.js';
 import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, layerOf, profileTitle, readProperties, secretsOf} from './places.js';
 import {mayChange, mayCreateIn, rights} from './rights.js';
-import {hasEncryptedKeys, loadDeclaredSecrets} from './secrets.js';
+import {withMasks} from './secrets.js';
 import version from './version.js';
 
 const NAME = /^\w[\w.-]{0,99}$/;
@@ -85,7 +85,7 @@ export async function createApplication(prefixes) {
 const adminNote = () => note(rights.usersOn ? 'Only a user with the root role can create the application’s roles and approval rules.'
   : ['Roles and approval rules require authentication. ', code('holdfast auth init'), ' enables it.']);
 
-const isMaskedByEncryption = place => loadDeclaredSecrets().then(() => hasEncryptedKeys(folderOf(place)));
+const isMaskedByEncryption = place => withMasks([{key: folderOf(place)}], place.prefix).then(([{secret}]) => secret);
 
 /** @param progress remembers a partly created application, so that another attempt completes it */
 async function create(place, profiles, {withRoles, guarded}, progress) {

@@ -7,7 +7,7 @@ import {livePart, within} from './live.js';
 import {addressOf, folderOf, layerOf, storedPlaces} from './places.js';
 import {APPLIED, changesBetween, review, sparingLeases} from './review.js';
 import {mayCreateIn, mayRead} from './rights.js';
-import {MASK, concealed, hasEncryptedKeys, isSecretKey, masked} from './secrets.js';
+import {concealed} from './secrets.js';
 
 const FORMATS = {yaml: 'YAML', json: 'JSON', properties: 'Properties'};
 const IMPORT_FORMATS = {'': 'Detect', ...FORMATS, env: '.env', consul: 'Consul export', configmap: 'Kubernetes ConfigMap'};
@@ -118,17 +118,14 @@ export function exportPage(prefix, signal) {
     return profile ? {profile} : {noProfiles: true};
   };
   const isPartial = () => style.value === 'application' && !prefix.includes(',') && !mayRead({prefix: layers});
-  const file = async () => api.exported({
-    prefix, format: format.value, style: style.value, dialect: dialect.value || undefined, revision: revision.value || undefined,
+  const file = async masked => api.exported({
+    prefix, format: format.value, style: style.value, dialect: dialect.value || undefined, revision: revision.value || undefined, masked,
     ...isPartial() && await readableProfiles(),
   });
   const preview = livePart(signal, within({prefix}), async () => {
-    const answer = await file();
+    const [answer, withMasks] = await Promise.all([file(), file(true)]);
     const blob = await answer.blob();
-    const text = await blob.slice(0, PREVIEW_BYTES).text();
-    // An exact copy has values in forms that cannot be masked line by line.
-    const isWhole = hasEncryptedKeys(prefix) || (style.value === 'exact' && await containsSecrets(prefix, revision.value || undefined));
-    const hidden = isWhole ? MASK : masked(prefix, text);
+    const [text, hidden] = await Promise.all([blob, await withMasks.blob()].map(one => one.slice(0, PREVIEW_BYTES).text()));
     return [
       answer.headers.has('Holdfast-Note') && element('p', {class: 'notice warn'}, answer.headers.get('Holdfast-Note')),
       isPartial() && note('Only the profiles that you may read are included.'),
@@ -148,9 +145,6 @@ export function exportPage(prefix, signal) {
   ];
 }
 
-const containsSecrets = async (prefix, revision) => [...(await api.readAll({prefix}, revision)).values()]
-  .some(({key, value = ''}) => isSecretKey(key) || masked(key, value) !== value);
-
 export const promotePage = prefix => [
   folderHeading(prefix, 'promote'),
   form(data => promote(prefix, asFolder(data.get('target').trim()), data.has('only')),
@@ -169,8 +163,7 @@ async function promote(source, target, only) {
     throw new Error(`There are no keys under ${source}.`);
   }
   const wanted = new Map([...offered].map(([key, entry]) => [target + key.slice(source.length), entry]));
-  const changes = changesBetween(now, wanted, only)
-    .map(change => ({...change, isSecret: isSecretKey(source + change.key.slice(target.length)) || undefined}));
+  const changes = changesBetween(now, wanted, only);
   const keys = [...new Set([...wanted.keys(), ...(only ? now.keys() : [])])].map(key => key.slice(target.length));
   if (await review(`Promote ${source} to ${target}`, 'Promote', changes, {update: {source, target, keys}}) === APPLIED) {
     location.hash = address('history', target);

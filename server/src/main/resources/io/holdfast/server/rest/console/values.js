@@ -1,6 +1,6 @@
 // How a property's value and type are shown, and the input that fits its type.
 import {element, input} from './dom.js';
-import {concealedValue, isSecretKey, masked} from './secrets.js';
+import {concealedValue} from './secrets.js';
 import {excerpt, shownName} from './text.js';
 
 const WHOLE_NUMBERS = ['byte', 'short', 'int', 'long', 'big-integer'];
@@ -16,14 +16,10 @@ const RULES = {
 
 export const quiet = text => element('span', {class: 'quiet'}, text);
 
-/** Of a URL with credentials, the rest may be shown. */
-const isWholeSecret = ({secret, source, name}, value) => secret && (isSecretKey(source?.key ?? name) || masked(name, value) === value);
-
-export const shownProperty = (property, value) =>
-  concealedValue(property.name, value, text => element('code', {}, excerpt(text, 200)), isWholeSecret(property, value) || undefined);
+export const shownProperty = ({secret = false}, value) => concealedValue({value, secret}, text => element('code', {}, excerpt(text, 200)));
 
 /** The value that the filter and the sort order may use. */
-export const openValue = ({name, secret, value = ''}) => (secret ? '' : masked(name, value));
+export const openValue = ({secret, value = ''}) => (secret ? '' : value);
 
 /** A layer without the prefix that all have. */
 export const layerName = (layer, {prefix}) => shownName(layer.slice(prefix.length, -1));

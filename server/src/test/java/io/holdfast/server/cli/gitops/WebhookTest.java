@@ -207,6 +207,21 @@ class WebhookTest extends GitOpsFixture {
   }
 
   @Test
+  void aTeamHearsOfEachDeclaration() throws Exception {
+    set("safe", "changed").exits(0);
+    admin("schema secrets config/other/ pin").exits(0);
+    admin("schema mode config/safe/ warn").exits(0);
+    for (String words : List.of("pin", "pin --remove", "max-tokens --ordinary")) {
+      admin("schema secrets config/safe/ " + words).exits(0);
+    }
+    assertEquals("pin is declared secret", next("changed").getString("detail"));
+    JsonObject removal = next("changed");
+    assertEquals("root", removal.getString("author"));
+    assertEquals("pin is no longer declared secret", removal.getString("detail"));
+    assertEquals("max-tokens is declared ordinary", next("changed").getString("detail"));
+  }
+
+  @Test
   void aFailingReceiverGetsEverythingLater() throws Exception {
     status = 307;
     String secret = set("late", "changed").exits(0).out();

@@ -192,7 +192,7 @@ class BrowsingTest {
             "console.css",
             "icon.svg",
             "codemirror.js",
-            "secret-patterns.js")) {
+            "secrets.js")) {
       var found = http.get("/console/" + file);
       assertEquals(200, found.statusCode(), file);
       String policy = found.headers().firstValue("Content-Security-Policy").orElse("");

@@ -1,0 +1,67 @@
+package io.holdfast.server.history;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.replica.PinnedView;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.undo.UndoEntry;
+import io.holdfast.server.undo.UndoTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The declarations of secret and ordinary names that one revision has added or removed. The undo
+ * log has them in the folder of the application's schemas.
+ */
+record DeclarationChanges(UndoEntry entry, List<Change> changes) {
+  private static final int NAMED_MAX = 20;
+  private static final long CHANGE_BYTES = 600;
+
+  record Change(SchemaKey name, boolean added) {
+    @Override
+    public String toString() {
+      return name.id()
+          + (added ? " is declared " : " is no longer declared ")
+          + (name.kind() == SchemaKey.Kind.SECRET ? "secret" : "ordinary")
+          + (ApplicationKeys.of(name.target()).isShared() ? " in the shared layers" : "");
+    }
+  }
+
+  static Key layerOf(ApplicationKeys application) {
+    return Key.of(SchemaKey.PREFIX + application.target());
+  }
+
+  /** Empty if the entry is about other keys of that folder. */
+  static Optional<DeclarationChanges> of(
+      UndoTable table, PinnedView store, Key layer, UndoEntry entry) {
+    List<Change> changes = new ArrayList<>();
+    long revision = entry.firstRevision();
+    table.forEachUndo(
+        layer,
+        revision,
+        (path, undo) ->
+            SchemaKey.parse(layer.toString() + Key.of(path))
+                .filter(name -> name.isDeclaration() && !undo.isRewrite())
+                .ifPresent(
+                    name -> {
+                      boolean added = undo.modRevision() == 0;
+                      // Another value for the key changes nothing.
+                      if (added || store.versionAt(Key.of(name.key()), revision).isEmpty()) {
+                        WorkMeter.hold(CHANGE_BYTES);
+                        changes.add(new Change(name, added));
+                      }
+                    }));
+    return changes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new DeclarationChanges(entry, changes));
+  }
+
+  /** Such as {@code card.pin is no longer declared secret}. */
+  String summary() {
+    return changes.stream().limit(NAMED_MAX).map(Change::toString).collect(Collectors.joining("; "))
+        + (changes.size() > NAMED_MAX ? "; and " + (changes.size() - NAMED_MAX) + " more" : "");
+  }
+}

@@ -1,0 +1,78 @@
+package io.holdfast.server.rest.v1;
+
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.rest.http.Exchange;
+import io.holdfast.server.service.Secrecy;
+import io.holdfast.server.service.SecretService;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Masks the secrets of an export that is only displayed. */
+record MaskedExport(Exchange exchange, SortedMap<Octets, StoredValue> stored) {
+  /** For the styles that quote each value as a whole. */
+  SortedMap<Octets, StoredValue> values() {
+    Iterator<Secrecy> found = classify().iterator();
+    SortedMap<Octets, StoredValue> masked = new TreeMap<>(stored);
+    masked.replaceAll(
+        (key, value) -> {
+          Secrecy one = found.next();
+          return one.isMasked()
+              ? new StoredValue(
+                  Octets.utf8(one.mask(value.value().toString())),
+                  value.contentType(),
+                  value.modRevision())
+              : value;
+        });
+    return masked;
+  }
+
+  /**
+   * For an application's file, which is a document itself. It is masked as a whole if a value is
+   * masked for a reason that the file does not show, such as encryption or the name of a document.
+   */
+  String file(String folder, Syntax syntax, String text) {
+    String key = folder + "application." + syntax.name().toLowerCase(Locale.ROOT);
+    Secrecy file =
+        Masks.classify(
+                exchange,
+                Optional.empty(),
+                List.of(new SecretService.Value(key, Octets.utf8(text), Optional.empty())))
+            .get(0);
+    String masked = file.mask(text);
+    boolean complete =
+        classify().stream()
+            .allMatch(
+                one ->
+                    !one.encrypted()
+                        && one.properties().stream()
+                            .allMatch(
+                                name -> file.properties().contains(name) || isList(file, name)));
+    return complete ? masked : Secrecy.MASK;
+  }
+
+  /** A file has either the elements of a list or their comma-separated form. */
+  private static boolean isList(Secrecy file, String name) {
+    return file.properties().contains(name + "[0]")
+        || file.properties().contains(name.replaceFirst("\\[\\d+]$", ""));
+  }
+
+  private List<Secrecy> classify() {
+    return Masks.classify(
+        exchange,
+        Optional.empty(),
+        stored.entrySet().stream()
+            .map(
+                one ->
+                    new SecretService.Value(
+                        one.getKey().toString(),
+                        one.getValue().value(),
+                        one.getValue().contentType()))
+            .toList());
+  }
+}

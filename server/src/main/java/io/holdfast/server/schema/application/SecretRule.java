@@ -1,0 +1,111 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.keys.Secrets;
+import io.holdfast.formats.keys.SpringNames;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.schema.PropertySchema;
+import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.formats.schema.ValueType;
+import io.holdfast.formats.text.WorkMeter;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * Decides whether the value of a property is a secret, for plans, tables and keys alike. A name is
+ * only a guess, which a switch, a type or the team can overrule. Nothing overrules the other
+ * reasons.
+ *
+ * @param versions the application's schemas
+ */
+public record SecretRule(
+    ApplicationKeys place, Application.Context context, List<Declarations> versions) {
+  private static final long SCAN_STEPS = 30;
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)");
+  private static final Set<ValueType> ORDINARY_TYPES =
+      EnumSet.of(
+          ValueType.BOOLEAN,
+          ValueType.ENUM,
+          ValueType.DURATION,
+          ValueType.QUARKUS_DURATION,
+          ValueType.PERIOD);
+
+  /** The value that a key gives a property, under whichever profiles. */
+  public static StoredClaim claim(String key, String name, String value, boolean inDocument) {
+    return new StoredClaim(
+        new StoredClaim.Rank(0, inDocument, StoredClaim.NO_PROFILE, StoredClaim.NO_PROFILE, 0),
+        name,
+        new StoredProperty(value, key, 0));
+  }
+
+  /** The names that a value refers to. Those of a secret are secrets too. */
+  public static List<String> referencesIn(String value) {
+    return REFERENCE.matcher(value).results().map(reference -> reference.group(1)).toList();
+  }
+
+  /** Whether a value contains credentials, a token or an entry with the name of a secret. */
+  public static boolean hasSecretForm(String value) {
+    WorkMeter.spend(SCAN_STEPS * value.length());
+    return Secrets.isIn(value);
+  }
+
+  /** Spring Boot reads {@code pass-word} as {@code password}. */
+  static boolean looksSecret(String name) {
+    return Secrets.isName(name) || Secrets.isName(SpringNames.uniform(name));
+  }
+
+  /**
+   * Whether the whole value is a secret, whatever its form.
+   *
+   * @param valuesOf gives the values of other properties
+   */
+  public boolean isSecret(StoredClaim claim, Function<String, List<String>> valuesOf) {
+    return isDeclared(claim) || (isGuessed(claim, valuesOf) && !isOrdinary(claim));
+  }
+
+  /** The same for a property that no key sets. */
+  boolean isSecret(String name) {
+    return isDeclaredBySchema(name)
+        || (looksSecret(name) && !isOrdinary(claim(place.target(), name, "", false)));
+  }
+
+  /** Whether the team, a schema or a reference makes it a secret. */
+  public boolean isDeclared(StoredClaim claim) {
+    return context.markedSecrets().test(claim) || isDeclaredBySchema(claim.name());
+  }
+
+  /** The libraries also mark each name that looks like a secret's, which stays a guess. */
+  private boolean isDeclaredBySchema(String name) {
+    for (Declarations version : versions) {
+      if (version.declarationsOf(name).stream().anyMatch(one -> one.is(Trait.SECRET))
+          || (version instanceof SpringDeclarations spring && spring.isSecret(name))) {
+        return !looksSecret(name);
+      }
+    }
+    return false;
+  }
+
+  private static boolean isGuessed(StoredClaim claim, Function<String, List<String>> valuesOf) {
+    String key = claim.property().key();
+    return looksSecret(claim.name())
+        || Secrets.isLabeled(claim.name(), valuesOf)
+        || (claim.rank().inDocument() && Secrets.isName(key.substring(key.lastIndexOf('/') + 1)));
+  }
+
+  /** A schema speaks only for its own application's keys, so it cannot unmask a shared value. */
+  private boolean isOrdinary(StoredClaim claim) {
+    if (Secrets.isSwitch(claim.property().value()) || context.markedOrdinary().test(claim)) {
+      return true;
+    }
+    List<PropertySchema> declared =
+        versions.stream().flatMap(one -> one.declarationsOf(claim.name()).stream()).toList();
+    return place.isOwn(claim.property().key())
+        && !declared.isEmpty()
+        && declared.stream().allMatch(one -> ORDINARY_TYPES.contains(one.type()));
+  }
+}

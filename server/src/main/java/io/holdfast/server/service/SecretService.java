@@ -1,0 +1,25 @@
+package io.holdfast.server.service;
+
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.auth.Caller;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which values are secrets (docs/security/secrets.md). It reads the store and parses, so
+ * call it only inside {@code ClientWork}.
+ */
+public interface SecretService {
+  /** A value that a key has, had or may get. */
+  record Value(String key, Octets bytes, Optional<String> contentType) {}
+
+  /**
+   * Returns one result for each value, by the present schemas and declarations, and by the
+   * references in the given values and in the keys that the caller may read. For a key that the
+   * caller may neither read nor write, only its name and the value count. A value that exceeds a
+   * limit is a secret as a whole.
+   *
+   * @param root what the layers start with; empty lets the store decide
+   */
+  List<Secrecy> classify(Caller caller, Optional<String> root, List<Value> values);
+}
