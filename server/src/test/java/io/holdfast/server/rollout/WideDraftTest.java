@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan.Application;
 import io.holdfast.driver.admin.Plan.Options;
 import io.holdfast.driver.rollout.Draft;
@@ -82,7 +83,7 @@ class WideDraftTest {
         team.get("both")
             + " "
             + team.diff("both", true)
-            + team.plan("both", Options.DEFAULT).applications();
+            + Administration.of(teams.as("ann")).previews().ofDraft("both", Options.DEFAULT);
     assertFalse(seen.contains("vault"), seen);
     team.approve("both", "");
     assertEquals(Rollout.State.COMPLETED, root.start("both", Plan.AT_ONCE).state());

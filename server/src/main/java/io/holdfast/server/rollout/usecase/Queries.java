@@ -235,9 +235,26 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     return new DraftPlan(plan.withNotes(notes), idToApprove);
   }
 
-  /** A completed rollout is compared with the revision before the one that wrote it. */
   private Plan plan(Rollout rollout, PlanService plans, PlanService.Options options) {
-    Map<Octets, Optional<StoredValue>> writes = Change.asWrites(reader.changes(rollout.draft()));
+    List<Change> all = reader.changes(rollout.draft());
+    // The plan's own note would name the layers of other applications.
+    List<Change> changes =
+        rollout.isWide()
+            ? all.stream().filter(one -> permissions.mayRead(one.key())).toList()
+            : all;
+    return plan(rollout, Change.asWrites(changes), plans, options)
+        .withNotes(
+            changes.size() == all.size()
+                ? List.of()
+                : List.of("changes to keys that you may not read are left out"));
+  }
+
+  /** A completed rollout is compared with the revision before the one that wrote it. */
+  private Plan plan(
+      Rollout rollout,
+      Map<Octets, Optional<StoredValue>> writes,
+      PlanService plans,
+      PlanService.Options options) {
     long revision = reader.revision();
     if (rollout.state() == Rollout.State.COMPLETED) {
       revision =

@@ -8,8 +8,7 @@ import {addressOf, concerns, placeOf} from './places.js';
 import {planView} from './plan.js';
 import {findingList, isApproval, readPreview} from './preview.js';
 import {kindOf} from './review.js';
-import {mayCreateIn} from './rights.js';
-import {alertsPart, applicationOf, isActive, layersOf, referenceOf, stageText, stateBadge} from './rollouts.js';
+import {alertsPart, applicationOf, isActive, layersOf, mayWriteAll, referenceOf, stageText, stateBadge} from './rollouts.js';
 import {actionsFor} from './steering.js';
 import {keyLink, shownName} from './text.js';
 
@@ -120,7 +119,7 @@ export async function rolloutPage(name, signal) {
 /** The summary says whether an approval is missing. Permissions matter only to a user who is offered to start the draft. */
 async function previewOf(rollout) {
   const {findings, plan, draftId} = await readPreview({storedDraft: referenceOf(rollout)}, TIMEOUT_MILLIS);
-  const shown = findings.filter(one => !isApproval(one) && (one.kind !== 'permission' || rollout.layers.every(mayCreateIn)));
+  const shown = findings.filter(one => !isApproval(one) && (one.kind !== 'permission' || mayWriteAll(rollout)));
   const content = [shown.length > 0 && [element('h2', {}, 'If it starts now'), findingList(shown)], element('h2', {}, 'Properties'), planView(plan)];
   return {content, draftId};
 }

@@ -4,7 +4,7 @@ import {alertsSection, readAlerts} from './alerts.js';
 import {address, ask, badge, bar, button, count, element, field, fill, input, note, table, time} from './dom.js';
 import {every, livePart} from './live.js';
 import {addressOf, folderOf, placeOf} from './places.js';
-import {rights} from './rights.js';
+import {mayChange, mayCreateIn, rights} from './rights.js';
 import {shownName} from './text.js';
 
 const POLL_MILLIS = 3000;
@@ -20,6 +20,8 @@ export const referenceOf = ({name, draftId}) => `${name}@${draftId}`;
 export const draftsChanged = () => window.dispatchEvent(new Event('draftschanged'));
 export const rolloutLink = ({name, draftId}) => element('a', {href: address('rollout', referenceOf({name, draftId})), class: 'line'}, element('strong', {}, shownName(name)));
 export const layersOf = ({layers, reachedLayers}) => reachedLayers ?? layers;
+/** Of a draft of several applications, a user may see only some layers. */
+export const mayWriteAll = ({layers, reachedLayers, author}) => layers.every(prefix => (reachedLayers && author !== rights.user ? mayChange({prefix}) : mayCreateIn(prefix)));
 export const applicationOf = rollout => ({...placeOf(layersOf(rollout)[0]), profile: ''});
 const newestFirst = (one, other) => Date.parse(other.createdAt) - Date.parse(one.createdAt);
 

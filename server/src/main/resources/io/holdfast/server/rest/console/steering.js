@@ -8,7 +8,7 @@ import {needsRestart} from './plan.js';
 import {readPreview} from './preview.js';
 import {revise} from './revise.js';
 import {mayCreateIn, mayRead, rights} from './rights.js';
-import {applicationOf, draftsChanged, isActive, layersOf, referenceOf} from './rollouts.js';
+import {applicationOf, draftsChanged, isActive, layersOf, mayWriteAll, referenceOf} from './rollouts.js';
 
 const UNITS = {1: 'seconds', 60: 'minutes', 3600: 'hours'};
 
@@ -21,18 +21,17 @@ const postReviewed = (rollout, action, message, headers) => post(rollout, action
  * @param {string} [shownId] the ID that came with the plan that the page shows
  */
 export function actionsFor(rollout, refresh, shownId) {
-  const {state, needsApproval, mayApprove, rejection, layers, conflicts} = rollout;
+  const {state, needsApproval, mayApprove, rejection, conflicts} = rollout;
   if (!layersOf(rollout).some(mayCreateIn)) {
     return [];
   }
-  // An approver needs only the protected layers, but every other action needs all.
-  const hasAllLayers = layers.every(mayCreateIn);
   const action = (text, run, kind) => button(text, () => run(rollout).finally(refresh).finally(draftsChanged), {class: kind});
   const canStart = (state === 'draft' || state === 'rolled-back') && conflicts.length === 0;
   return [
     canStart && needsApproval && mayApprove && shownId === rollout.draftId && action('Approve', approve, 'main'),
     mayApprove && !rejection && action('Reject', reject, 'danger'),
-    hasAllLayers && ownActions(rollout, action, canStart),
+    // An approver needs only the protected layers, but every other action needs all.
+    mayWriteAll(rollout) && ownActions(rollout, action, canStart),
     isActive(rollout) && action('Abort', abort, 'danger'),
   ];
 }
