@@ -7,6 +7,7 @@ import io.holdfast.config.core.settings.SettingReader;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.core.settings.StoreUse;
 import io.holdfast.config.core.settings.UnknownSettings;
+import io.holdfast.config.internal.Deployment;
 import io.holdfast.config.internal.schema.SchemaFile;
 import io.holdfast.formats.keys.Dialect;
 import io.quarkus.runtime.annotations.StaticInitSafe;
@@ -39,7 +40,7 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
       "application.properties, META-INF/microprofile-config.properties and the runtime's other config sources";
 
   /** What has been logged for each application: runtimes build several Configs for one. */
-  private static final Map<ClassLoader, Set<String>> LOGGED = new WeakHashMap<>();
+  private static final Map<Object, Set<String>> LOGGED = new WeakHashMap<>();
 
   /** Set while this thread reads the settings: a Config built for that needs no store. */
   private static final ThreadLocal<Boolean> READING = ThreadLocal.withInitial(() -> false);
@@ -162,7 +163,8 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
   }
 
   private static synchronized boolean isFirstTime(ClassLoader loader, String line) {
-    return LOGGED.computeIfAbsent(loader, key -> new HashSet<>()).add(line);
+    Object application = Deployment.isModule(loader) ? Deployment.of(loader) : loader;
+    return LOGGED.computeIfAbsent(application, key -> new HashSet<>()).add(line);
   }
 
   private static HoldfastConfigSource source(ClassLoader loader, SourceSettings settings) {

@@ -198,9 +198,9 @@ class SourceSettingsTest {
                 "HOLDFAST_BUILD",
                 "greeting"),
             List.of());
-    assertEquals(4, unknown.size(), unknown::toString);
-    assertTrue(
-        unknown.stream().allMatch(text -> text.contains("holdfast.config.application")),
+    assertEquals(
+        List.of("url", "prefix", "application", "driver.password"),
+        unknown.stream().map(text -> text.replaceFirst(".* holdfast.config.", "")).toList(),
         unknown::toString);
   }
 

@@ -1,5 +1,9 @@
 package io.holdfast.runtimes;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import java.util.regex.Pattern;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.admin.Plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.driver.PutRequest;
@@ -98,6 +102,16 @@ class OnQuarkusIT extends MappingCases {
             .map(write -> write + ": " + verdict(schemas, write.split("=", 2)) + "\n")
             .collect(Collectors.joining()));
     new QuarkusVerdicts(application, schemas).compare(schema);
+    checkPartlyLive(schemas);
+  }
+
+  private void checkPartlyLive(Schemas schemas) {
+    String key = OWN + "quarkus.http.body.uploads-directory";
+    Plan plan = schemas.plan(List.of(KeyChange.put(key, "other")), Plan.Options.DEFAULT);
+    assertTrue(plan.notes().toString().contains("is only partly live"), plan::toString);
+    put(key, "other");
+    application.await("extensions", "uploads", "other");
+    application.awaitLog(Pattern.compile("only partly live, because Extensions.uploads"));
   }
 
   private static String verdict(Schemas schemas, String[] write) {

@@ -151,6 +151,11 @@ class PlanTest {
             .declared()
             .orElseThrow()
             .restartRequired());
+
+    store.set(
+        root + "shop/",
+        SchemaStore.shop("", folder, folder + ",'restartRequired':true,'advisory':true"));
+    assertFalse(text(set("shop/folder", "new")).contains("partly"));
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.holdfast.config.core.settings;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.formats.keys.ProfileNames;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -49,10 +51,32 @@ public final class UnknownSettings {
         sentences.add(
             "unknown setting "
                 + name
-                + " is ignored; see docs/java/config-source.md for the valid names");
+                + " is ignored; the most similar valid one is "
+                + mostSimilar(plain, meant));
       }
     }
     return sentences;
+  }
+
+  /** A typing error leaves the start and the end of a name as they are. */
+  private static String mostSimilar(String name, Set<String> known) {
+    return Collections.max(
+        new TreeSet<>(known),
+        Comparator.comparingInt(key -> sharedEnds(variable(name), variable(key))));
+  }
+
+  private static int sharedEnds(String one, String other) {
+    int shorter = Math.min(one.length(), other.length());
+    int start = 0;
+    while (start < shorter && one.charAt(start) == other.charAt(start)) {
+      start++;
+    }
+    int end = 0;
+    while (start + end < shorter
+        && one.charAt(one.length() - 1 - end) == other.charAt(other.length() - 1 - end)) {
+      end++;
+    }
+    return start + end;
   }
 
   /** The environment variable in which MicroProfile Config looks for a property. */

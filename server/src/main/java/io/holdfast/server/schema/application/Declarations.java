@@ -175,10 +175,18 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
         && !isOverridden(name);
   }
 
-  /** Whether some readers follow a change at once, while others need a restart. */
+  /**
+   * Whether some readers follow a change at once, while others need a restart. Metadata alone shows
+   * no reader.
+   */
   boolean isPartlyLive(String name) {
-    return needsRestart(name)
-        && declarationsOf(name).stream().anyMatch(one -> !one.is(Trait.RESTART_REQUIRED));
+    return declarationsOf(name).stream()
+                .filter(one -> !one.is(Trait.ADVISORY))
+                .map(one -> one.is(Trait.RESTART_REQUIRED))
+                .distinct()
+                .count()
+            > 1
+        && !isOverridden(name);
   }
 
   /** Whether anything shows that the application reads this name. */

@@ -78,6 +78,10 @@ public class Extensions implements Topic {
   @ConfigProperty(name = "bare", defaultValue = "start")
   String bare;
 
+  /** Quarkus reads this too, and only at the start. */
+  @ConfigProperty(name = "quarkus.http.body.uploads-directory", defaultValue = "file-uploads")
+  String uploads;
+
   @Inject @RestClient Provider<Legacy> legacy;
   @Inject Stock stock;
   @Inject Bell bell;
@@ -104,6 +108,7 @@ public class Extensions implements Topic {
       case "bell.tone" -> bell.tone;
       case "welcome" -> welcome;
       case "bare" -> bare;
+      case "uploads" -> uploads;
       default -> throw new IllegalArgumentException(what);
     };
   }
