@@ -69,8 +69,9 @@ await_member() {
 
 # start_store STORE FLAG...: from the initial data, if there is any yet. Also starts the process of the fleet.
 start_store() {
-  local i build=$root
+  local i build=$root without_states=false
   [ "$1" != before ] || build=$before
+  [ -f "$build/api/src/main/proto/holdfastpb/instances.proto" ] || without_states=true
   overloaded=''
   [ ! -d "$keep/$1" ] || cp -R "$keep/$1"/* "$work"
   for i in 0 1 2; do start_one "$1" "$i" "${@:2}"; done
@@ -79,7 +80,7 @@ start_store() {
     exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xms4g -Xmn2g -XX:+UseTransparentHugePages -XX:+AlwaysPreTouch \
       -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
       -Dio.grpc.ManagedChannel.enableAllocationTracking=false -Dio.netty.leakDetection.level=disabled \
-      -XX:-StackTraceInThrowable -Djava.util.logging.config.file=/dev/null \
+      -XX:-StackTraceInThrowable -Dfleet.withoutStates="$without_states" -Djava.util.logging.config.file=/dev/null \
       -cp "$root/benchmarks/target/classes:$build/benchmarks/target/lib/*" \
       io.holdfast.benchmarks.fleet.FleetComparison "$endpoints" "$certificates"
   }

@@ -63,7 +63,8 @@ await play({
     revision = await put('config/orders,prod/db.pool.size', '60');
     await Promise.all(Array.from({length: 50}, (unused, at) => {
       const outcome = at < 2 ? {rejected: [{target: 'db.pool.size as int', reason: 'The database allows 50 connections.'}]} : at < 5 && {restartRequired: ['db.url']};
-      return report(at, at < 2 ? revision - 1 : revision, outcome);
+      const listed = at === 48 ? [{state: 'overridden', by: 'EnvConfigSource', names: ['db.pool.size']}] : [];
+      return report(at, at < 2 ? revision - 1 : revision, {...outcome, ...(at >= 40 && {states: {seen: revision, listed, others: 'applied'}})});
     }));
   },
 
@@ -76,7 +77,7 @@ await play({
     await see('501 properties');
     assert.equal(await page.getByLabel('Profile').inputValue(), 'prod');
     assert.match((await row('db.pool.size').innerText()).replace(/\s+/g, ' '),
-      new RegExp(`60 Edit orders,prod hides orders 10 hides application in application.yaml 5 int required, ≥ 1, ≤ 100 \\d\\S+, \\S+ by root 2 rejected it 48 have it`));
+      new RegExp(`60 Edit orders,prod hides orders 10 hides application in application.yaml 5 int required, ≥ 1, ≤ 100 \\d\\S+, \\S+ by root 2 rejected it 1 override it 38 received it 9 applied it`));
     await see('3 need a restart', row('db.url'));
     await see('in application.yaml', row('mail.host'));
     await see('PT30M', cell('basket.lifetime', 'Default'));
@@ -91,6 +92,7 @@ await play({
     await lookAtBothSizes('application-unchecked');
     await button(/2 rejected it/).click();
     await see('The database allows 50 connections.', dialog);
+    await see('EnvConfigSource', dialog);
     await look('application-instances');
     await confirm('Close');
     await page.getByLabel('Show', {exact: true}).selectOption('All properties');
@@ -117,7 +119,7 @@ await play({
     const size = page.getByRole('spinbutton', {name: 'db.pool.size'});
     await size.fill('50');
     await report(0, revision);
-    await see('49 have it', row('db.pool.size'));
+    await see('39 received it', row('db.pool.size'));
     await page.keyboard.type('0');
     assert.equal(await size.inputValue(), '500', 'a live update leaves the focus in the field');
     await see('4 unsaved changes');

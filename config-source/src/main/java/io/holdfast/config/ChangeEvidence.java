@@ -1,12 +1,15 @@
 package io.holdfast.config;
 
+import io.holdfast.config.core.apply.Facts;
 import io.holdfast.config.core.apply.RecentChanges;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.settings.ListedProperties;
+import io.holdfast.config.core.status.EvidenceSource;
 import io.holdfast.config.internal.evidence.Observation;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
 import io.holdfast.config.internal.evidence.Reads;
+import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredProperty;
@@ -24,13 +27,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
 /**
- * Works out what the application has done with the changed properties of one store, from its
- * lookups and from what it declares. Thread-safe.
+ * Gathers the facts about the properties of one store, from the application's lookups and from what
+ * it declares. Thread-safe.
  */
-final class ChangeEvidence {
+final class ChangeEvidence implements EvidenceSource {
   private static final System.Logger LOG = System.getLogger(ChangeEvidence.class.getName());
 
   /**
@@ -70,12 +74,13 @@ final class ChangeEvidence {
   private final Reads reads;
   private final Map<String, Examined> runs = new ConcurrentHashMap<>();
 
+  /** The last change of each stored property that has changed outside a rollout. */
+  private final Map<String, Recent> lastChanges = new ConcurrentHashMap<>();
+
   /** The latest changes that are not known to be applied. */
   private final RecentChanges<Recent> recent = new RecentChanges<>();
 
-  /**
-   * The values before the first change; kept only if properties are listed as needing a restart.
-   */
+  /** The values before the first change. */
   private volatile Optional<ConfigSnapshot> first = Optional.empty();
 
   ChangeEvidence(MicroProfileStore store, Reads reads) {
@@ -84,22 +89,45 @@ final class ChangeEvidence {
   }
 
   /** Notes a change that the application can notice, before lookups see it. */
-  void changed(ConfigSnapshot former, List<String> names, boolean ofRollout) {
-    if (first.isEmpty() && !store.listed.restart().isEmpty()) {
+  void changed(ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
+    if (first.isEmpty()) {
       first = Optional.of(former);
     }
 
+    names.forEach(lastChanges::remove);
     if (ofRollout) {
       runs.clear();
       return;
     }
-    for (String name : names.subList(0, Math.min(names.size(), RecentChanges.MAX))) {
-      recent.add(name, new Recent(former.property(name)));
+    for (int index = 0; index < names.size(); index++) {
+      String name = names.get(index);
+      Recent change = new Recent(former.property(name));
+      if (next.isListed(name)) {
+        lastChanges.put(name, change);
+      }
+      if (index < RecentChanges.MAX) {
+        recent.add(name, change);
+      }
     }
   }
 
-  /** The evidence for the latest changes outside rollouts, without those that were applied. */
-  List<Evidence> ofRecentChanges() {
+  /** Where a container may come, its Config is not known before it or a watch does. */
+  @Override
+  public Optional<Function<String, Evidence>> ofStored() {
+    return source()
+        .filter(source -> source.hasReaders() || !RuntimeKind.hasCdi())
+        .filter(source -> !reads.isStarting() && store.hasStarted())
+        .map(source -> name -> factsOf(source, storedSubject(source, name)).decide(store.listed));
+  }
+
+  private Subject storedSubject(HoldfastConfigSource source, String name) {
+    Recent change = lastChanges.get(name);
+    long since = change == null ? reads.changedAt(name) : subjectOf(source, name, change).since;
+    return new Subject(name, since, false, false, false, override(source, name));
+  }
+
+  @Override
+  public List<Evidence> ofRecentChanges() {
     Map<String, Recent> changes = recent.all();
     List<Evidence> found = new ArrayList<>();
     try {
@@ -113,16 +141,8 @@ final class ChangeEvidence {
   private void add(HoldfastConfigSource source, String name, Recent change, List<Evidence> found) {
     boolean quiet = source.hasTold();
     ConfigSnapshot present = store.snapshot();
-    // A value is published after it has arrived, and much later if it was held back.
-    long publishedAt = reads.changedAt(name);
-    if (change.subject.isEmpty() || change.publishedAt != publishedAt) {
-      ConfigSnapshot before = present.with(present.revision(), Map.of(name, change.former));
-      change.subject = Optional.of(subject(source, name, before, present));
-      change.publishedAt = publishedAt;
-    }
-    Subject subject = change.subject.orElseThrow();
     Optional<Evidence> open =
-        evidence(source, subject)
+        evidence(source, subjectOf(source, name, change))
             .filter(one -> one.state() != State.APPLIED)
             .filter(one -> present.isListed(name) || one.state() == State.STARTUP);
     open.ifPresent(found::add);
@@ -131,13 +151,23 @@ final class ChangeEvidence {
     }
   }
 
-  /**
-   * The evidence for the overlay of a run.
-   *
-   * @param concerned gives its properties in a snapshot, each with the key that overrides it
-   */
+  private Subject subjectOf(HoldfastConfigSource source, String name, Recent change) {
+    // A value is published after it has arrived, and much later if it was held back.
+    long publishedAt = reads.changedAt(name);
+    if (change.subject.isEmpty() || change.publishedAt != publishedAt) {
+      ConfigSnapshot present = store.snapshot();
+      ConfigSnapshot before = present.with(present.revision(), Map.of(name, change.former));
+      // A write without effect does not undo what an earlier one has changed.
+      boolean same = !differs(source, name, before) && !differs(source, name, first.orElse(before));
+      change.subject = Optional.of(subject(source, name, same, before, present));
+      change.publishedAt = publishedAt;
+    }
+    return change.subject.orElseThrow();
+  }
+
+  @Override
   @SuppressWarnings("ReferenceEquality") // Comparing the contents would take long.
-  List<Evidence> ofRun(
+  public List<Evidence> ofRun(
       String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned) {
     Optional<HoldfastConfigSource> source = source();
     if (source.isEmpty()) {
@@ -174,7 +204,8 @@ final class ChangeEvidence {
         .forEach(name -> dottedTwins.add(name.replace('/', '.')));
     concerned.forEach(
         (name, layer) -> {
-          Subject one = subject(source, name, present.stored(), present);
+          boolean same = text(source, name, present.stored()).equals(text(source, name, present));
+          Subject one = subject(source, name, same, present.stored(), present);
           boolean alias =
               dottedTwins.contains(name) || (one.optional && (layer.isEmpty() || !one.removed));
           subjects.put(
@@ -195,8 +226,11 @@ final class ChangeEvidence {
   }
 
   private Subject subject(
-      HoldfastConfigSource source, String name, ConfigSnapshot before, ConfigSnapshot present) {
-    boolean same = text(source, name, before).equals(text(source, name, present));
+      HoldfastConfigSource source,
+      String name,
+      boolean same,
+      ConfigSnapshot before,
+      ConfigSnapshot present) {
     return new Subject(
         name,
         same ? 0 : reads.changedAt(name),
@@ -231,7 +265,15 @@ final class ChangeEvidence {
     }
   }
 
+  /** A stronger source may also have the element's whole list as one comma-separated value. */
   private static Optional<String> override(HoldfastConfigSource source, String name) {
+    return Stream.of(name, ListNames.root(name))
+        .distinct()
+        .flatMap(one -> strongerSource(source, one).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> strongerSource(HoldfastConfigSource source, String name) {
     if (source.isMaskedSinceStart(name)) {
       return Optional.empty();
     }
@@ -248,64 +290,56 @@ final class ChangeEvidence {
         .map(value -> weakest.orElse(value.getSourceName()));
   }
 
+  /** Empty for a property that is of no interest. */
   private Optional<Evidence> evidence(HoldfastConfigSource source, Subject subject) {
-    Optional<Evidence> ofBuild = source.readers().ofBuild(subject.name);
-    if (ofBuild.isPresent()) {
-      return ofBuild.filter(one -> !subject.derived);
+    if (subject.derived && source.readers().isFixedAtBuildTime(subject.name)) {
+      return Optional.empty();
     }
-    Evidence evidence = atRuntime(source, subject);
-    boolean idle = evidence.state() == State.UNREAD || evidence.state() == State.OVERRIDDEN;
-    return Optional.of(evidence)
-        .filter(one -> !(idle && subject.optional))
-        .map(one -> overruled(source, one));
+    Facts facts = factsOf(source, subject);
+    State found = facts.decide(ListedProperties.NONE).state();
+    return subject.optional && (found == State.UNREAD || found == State.OVERRIDDEN)
+        ? Optional.empty()
+        : Optional.of(facts.decide(store.listed));
   }
 
-  /** The application's lists win over the analysis, but not over a rejection or an override. */
-  private Evidence overruled(HoldfastConfigSource source, Evidence found) {
-    String name = found.property();
-    if (found.state() == State.REJECTED || found.state() == State.OVERRIDDEN) {
-      return found;
-    }
-    if (store.listed.needsRestart(name)
-        && first.isPresent()
-        && !text(source, name, first.get()).equals(text(source, name, store.snapshot()))) {
-      return new Evidence(name, State.STARTUP, ListedProperties.READER);
-    }
-    return store.listed.isLive(name) && !store.outcome().restartRequired().contains(name)
-        ? ListedProperties.applied(name)
-        : found;
-  }
-
-  private Evidence atRuntime(HoldfastConfigSource source, Subject subject) {
+  private Facts factsOf(HoldfastConfigSource source, Subject subject) {
     String name = subject.name;
-    Readers readers = source.readers();
-    if (store.outcome().published().containsKey(name) || source.logLevels().rejects(name)) {
-      return new Evidence(name, State.REJECTED, "");
-    }
-    if (subject.override.isPresent()) {
-      return new Evidence(name, State.OVERRIDDEN, subject.override.get());
-    }
-    Optional<String> failing = reads.failingLookup(readers.config(), name, subject.since);
-    if (failing.isPresent()) {
-      return new Evidence(name, State.REJECTED, failing.get());
-    }
     boolean changed = subject.since > 0;
-    Observation seen =
+    Facts facts = new Facts(name, changed);
+    subject.override.ifPresent(facts::overriddenBy);
+    if (store.outcome().published().containsKey(name) || source.logLevels().rejects(name)) {
+      facts.rejected();
+    }
+    Readers readers = source.readers();
+    facts.rejectedBy(reads.failingLookup(readers.config(), name, subject.since).stream().toList());
+    boolean lookedUp = reads.isLookedUp(name, subject.since);
+    if (lookedUp || source.logLevels().reads(name)) {
+      facts.used(List.of());
+    }
+    facts.sectionReadBy(changed ? reads.readersOfParents(name) : List.of());
+    facts.compareWith(
+        () -> first.filter(values -> differs(source, name, values)).isPresent(),
+        () -> !subject.optional && repeatsOwnValue(source, name));
+    readers.addFacts(
         new Observation(
             name,
             changed,
             subject.derived,
             subject.removed,
-            reads.isLookedUp(name, subject.since),
-            changed ? source.onceReaders(name, subject.since, subject.derived) : List.of());
-    boolean applied = seen.lookedUp() || source.logLevels().reads(name);
-    return readers
-        .of(seen)
-        .orElseGet(() -> applied ? seen.is(State.APPLIED, List.of()) : ofUnread(seen));
+            lookedUp,
+            changed ? source.onceReaders(name, subject.since, subject.derived) : List.of()),
+        facts);
+    return facts;
   }
 
-  private Evidence ofUnread(Observation seen) {
-    List<String> trees = seen.changed() ? reads.readersOfParents(seen.name()) : List.of();
-    return seen.is(trees.isEmpty() ? State.UNREAD : State.STARTUP, trees);
+  /** Whether the effective value of a property would be another one with these stored values. */
+  private boolean differs(HoldfastConfigSource source, String name, ConfigSnapshot other) {
+    return !text(source, name, other).equals(text(source, name, store.snapshot()));
+  }
+
+  /** Compares before expansion: a property that an expression refers to has its own state. */
+  private boolean repeatsOwnValue(HoldfastConfigSource source, String name) {
+    Optional<String> stored = store.snapshot().property(name).map(StoredProperty::value);
+    return stored.isPresent() && stored.equals(source.ofWeakerSource(name));
   }
 }

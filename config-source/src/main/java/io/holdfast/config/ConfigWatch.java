@@ -3,16 +3,19 @@ package io.holdfast.config;
 import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeListener;
 import io.holdfast.config.core.ChangeTeller;
-import io.holdfast.config.core.LiveStore;
 import io.holdfast.config.core.StartAttempt;
 import io.holdfast.config.core.ValueSaver;
-import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.apply.ChangeLoop;
+import io.holdfast.config.core.apply.Findings;
+import io.holdfast.config.core.apply.Snapshots;
 import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.status.Outcome;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.eclipse.microprofile.config.Config;
@@ -35,14 +38,11 @@ public final class ConfigWatch implements AutoCloseable {
   private final Config config;
   private final ChangeTeller teller = new ChangeTeller("holdfast-config-changed");
 
+  /** The values before the next change that {@link #teller} passes on. */
+  private volatile Snapshots told = Snapshots.NONE;
+
   /** What comes after {@link #teller} for a follower. */
-  private final ChangeTeller observers = new ChangeTeller("holdfast-config-observers");
-
-  /** What is saved as soon as a follower has nothing against it. */
-  private final Map<LiveStore, ConfigSnapshot> unsaved = new ConcurrentHashMap<>();
-
-  /** Whether a follower could not use the last change. */
-  private volatile boolean refused;
+  private volatile Optional<FollowerAdapter> follower = Optional.empty();
 
   private final ChangeListener listener =
       new ChangeListener() {
@@ -53,18 +53,13 @@ public final class ConfigWatch implements AutoCloseable {
 
         @Override
         public boolean hasApplied() {
-          return teller.isQuiet();
+          return teller.isQuiet() && follower.map(FollowerAdapter::hasApplied).orElse(true);
         }
 
         /** In this order: the first hands on to the second before it is quiet. */
         @Override
         public boolean hasTold() {
-          return teller.isQuiet() && observers.isQuiet();
-        }
-
-        @Override
-        public boolean hasRefused() {
-          return refused;
+          return teller.isQuiet() && follower.map(FollowerAdapter::hasTold).orElse(true);
         }
       };
 
@@ -72,8 +67,9 @@ public final class ConfigWatch implements AutoCloseable {
     this.config = config;
     sources = HoldfastConfigSource.among(config);
     for (HoldfastConfigSource source : sources) {
-      source.store().given().ifPresent(snapshot -> unsaved.put(source.store(), snapshot));
-      source.addListener(listener);
+      told =
+          told.with(
+              Map.of(source.store(), source.store().watchFrom(() -> source.addListener(listener))));
       source.offerReaders(() -> config);
     }
     PropertyNames.of(config).ifPresent(PropertyNames::start);
@@ -94,10 +90,10 @@ public final class ConfigWatch implements AutoCloseable {
 
   /** Sets the observer, which receives the recorded changes and all later ones. */
   public void tell(Consumer<ConfigChanged> observer) {
-    unsaved.clear();
     sources.forEach(source -> source.store().reads().watched());
     teller.begin(
         change -> {
+          told = told.with(change.snapshots());
           prepareFor(change);
           if (!change.names().isEmpty()) {
             observer.accept(ConfigChanged.of(change, Set.of()));
@@ -115,30 +111,33 @@ public final class ConfigWatch implements AutoCloseable {
    * @param observer runs on another thread, and never delays {@code takeOver}
    */
   public void follow(Predicate<ConfigChanged> takeOver, Consumer<ConfigChanged> observer) {
+    if (sources.isEmpty()) {
+      return;
+    }
     sources.forEach(source -> source.store().saver().ifPresent(ValueSaver::leaveToFollower));
-    save();
-    observers.begin(change -> observer.accept(ConfigChanged.of(change, Set.of())));
+    Snapshots first = told;
+    FollowerAdapter adapter =
+        new FollowerAdapter(
+            List.copyOf(first.byStore().keySet()),
+            change -> {
+              prepareFor(change);
+              return takeOver.test(ConfigChanged.of(change, Set.of()));
+            });
+    follower = Optional.of(adapter);
+    adapter.begin(
+        adapter,
+        new Findings(),
+        new ChangeLoop.Result(first, first, Outcome.APPLIED),
+        refusal -> {},
+        change -> {
+          if (!change.names().isEmpty()) {
+            observer.accept(ConfigChanged.of(change, Set.of()));
+          }
+        });
     teller.begin(
         change -> {
-          unsaved.putAll(change.snapshots());
-          if (change.names().isEmpty()) {
-            // Such as the promotion of a rollout, whose values can be saved from now on.
-            if (!refused) {
-              save();
-            }
-            return;
-          }
-          boolean usable = false;
-          try (ConfigPin pin = ConfigPin.at(change.snapshots())) {
-            prepareFor(change);
-            usable = takeOver.test(ConfigChanged.of(change, Set.of()));
-            if (usable) {
-              save();
-            }
-          } finally {
-            refused = !usable;
-            observers.accept(change);
-          }
+          told = told.with(change.snapshots());
+          adapter.changed(change);
         });
     joinRollouts();
   }
@@ -146,11 +145,6 @@ public final class ConfigWatch implements AutoCloseable {
   /** The application has started, even if the CDI classes are there and no container comes. */
   private void joinRollouts() {
     sources.forEach(source -> source.store().rollouts().startedWithoutContainer());
-  }
-
-  private void save() {
-    unsaved.forEach((store, snapshot) -> store.saver().ifPresent(file -> file.save(snapshot)));
-    unsaved.clear();
   }
 
   /** Renewing the names takes as long as there are names, in all sources. */
@@ -175,7 +169,8 @@ public final class ConfigWatch implements AutoCloseable {
 
   /** Returns how long a received change has been waiting to be applied; zero if none is waiting. */
   public Duration lag() {
-    return teller.lag();
+    return Collections.max(
+        List.of(teller.lag(), follower.map(FollowerAdapter::lag).orElse(Duration.ZERO)));
   }
 
   /**
@@ -215,5 +210,6 @@ public final class ConfigWatch implements AutoCloseable {
   @Override
   public void close() {
     sources.forEach(source -> source.removeListener(listener));
+    follower.ifPresent(FollowerAdapter::withdraw);
   }
 }

@@ -12,6 +12,7 @@ import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.formats.keys.Literals;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredProperty;
 import java.lang.ref.Cleaner;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -179,11 +181,6 @@ class HoldfastConfigSource
     return allListeners().allMatch(ChangeListener::hasApplied);
   }
 
-  @Override
-  public boolean hasRefused() {
-    return listeners.stream().anyMatch(ChangeListener::hasRefused);
-  }
-
   /** Called on the first source of a Config, for all of them; see {@link LogLevels#apply}. */
   Map<String, String> applyLogLevels(Config config, Set<String> changed) {
     return logLevels.apply(config, changed);
@@ -238,8 +235,23 @@ class HoldfastConfigSource
   /** What a start would read with the values that this thread sees. */
   Optional<String> textAtStart(String property) {
     return isMaskedSinceStart(property)
-        ? snapshot().property(property).map(StoredProperty::value)
+        ? snapshot()
+            .property(property)
+            .map(StoredProperty::value)
+            .or(() -> ofWeakerSource(property))
         : RawValues.text(readers().config(), property);
+  }
+
+  /** The unexpanded value that the property would have without this source and stronger ones. */
+  Optional<String> ofWeakerSource(String property) {
+    List<String> spellings = ProfileNames.spellings(store.profiles, property);
+    return RawValues.unnoticed(
+        () ->
+            StreamSupport.stream(readers().config().getConfigSources().spliterator(), false)
+                .filter(other -> other.getOrdinal() < ordinal)
+                .flatMap(other -> spellings.stream().map(other::getValue))
+                .filter(Objects::nonNull)
+                .findFirst());
   }
 
   /** See {@link Reads#readersOf}. The runtime's reads of log levels do not count. */

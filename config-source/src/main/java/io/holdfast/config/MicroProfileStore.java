@@ -7,8 +7,8 @@ import io.holdfast.config.core.apply.Snapshots;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.status.EvidenceSource;
 import io.holdfast.config.internal.evidence.Reads;
-import io.holdfast.formats.rollout.Evidence;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.Collection;
@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A store whose readers are config sources. Thread-safe. */
@@ -29,6 +28,10 @@ final class MicroProfileStore extends LiveStore {
   private final List<WeakReference<HoldfastConfigSource>> readers = new CopyOnWriteArrayList<>();
 
   final ListedProperties listed;
+
+  /** The profiles of the runtime, the strongest first. */
+  final List<String> profiles;
+
   private final Reads reads = new Reads(RuntimeKind.isQuarkus(), this::renewOutcome);
   final CollectionReads collections = new CollectionReads();
   private final ChangeEvidence evidence = new ChangeEvidence(this, reads);
@@ -39,6 +42,7 @@ final class MicroProfileStore extends LiveStore {
   private MicroProfileStore(SourceSettings settings) {
     super(settings);
     listed = settings.listed();
+    profiles = settings.layers().runtimeProfiles();
   }
 
   /** See {@link LiveStore#open}. */
@@ -53,6 +57,12 @@ final class MicroProfileStore extends LiveStore {
   ConfigSnapshot visible() {
     ConfigSnapshot accepted = published;
     return accepted != null ? accepted : snapshot();
+  }
+
+  /** Registers a watch, and returns the values before the first change that it gets. */
+  synchronized ConfigSnapshot watchFrom(Runnable registration) {
+    registration.run();
+    return visible();
   }
 
   /** From now on, lookups see a change only when a container publishes it. */
@@ -116,7 +126,7 @@ final class MicroProfileStore extends LiveStore {
   @Override
   protected void changing(
       ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
-    evidence.changed(former, names, ofRollout);
+    evidence.changed(former, next, names, ofRollout);
     if (published != null && readers().noneMatch(HoldfastConfigSource::hasContainer)) {
       // The container has stopped, and its Config is still in use.
       publish(former);
@@ -128,14 +138,8 @@ final class MicroProfileStore extends LiveStore {
   }
 
   @Override
-  protected List<Evidence> recentEvidence() {
-    return evidence.ofRecentChanges();
-  }
-
-  @Override
-  protected List<Evidence> evidenceOfRun(
-      String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned) {
-    return evidence.ofRun(run, concerned);
+  protected EvidenceSource evidence() {
+    return evidence;
   }
 
   @Override

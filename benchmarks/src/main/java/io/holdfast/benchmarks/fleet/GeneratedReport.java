@@ -27,6 +27,18 @@ final class GeneratedReport {
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int TURNS_AFTER_FAILURE_MAX = 60;
 
+  /** The library of an earlier checkout may report no states. */
+  private static final boolean WITH_STATES = !Boolean.getBoolean("fleet.withoutStates");
+
+  /** As for an application that overrides two of its properties, and has not read five. */
+  private static final String STATES =
+      """
+      ,"states":{"seen":%d,"listed":[\
+      {"state":"overridden","by":"EnvConfigSource","names":["property.0","property.1"]},\
+      {"state":"unread","names":["property.2","property.3","property.4","property.5","property.6"]}\
+      ],"others":"applied"}\
+      """;
+
   private final Connection connection;
   private final ScheduledExecutorService timer;
   private final Layers layers;
@@ -208,6 +220,7 @@ final class GeneratedReport {
         + layers.prefixes().stream()
             .map(prefix -> '"' + prefix.asUtf8() + '"')
             .collect(Collectors.joining(",", "\",\"prefixes\":[", "]"))
+        + (id.isEmpty() || !WITH_STATES ? "" : STATES.formatted(revision))
         + (id.isEmpty() ? "" : ",\"id\":\"" + id + '"')
         + (results.isEmpty() ? "" : ",\"rollouts\":[" + results + "]")
         + "}";

@@ -164,7 +164,15 @@ class SameCallsIT {
         Stream.of(
                 masked(proxy).filter(call -> !call.matches("LeaseKeepAlive.*|Put.*|.*keys_only.*")),
                 distinct(proxy, "Put").stream(),
-                Stream.of("format", "instance", "revision", "since", "prefixes", "id", "rollouts")
+                Stream.of(
+                        "format",
+                        "instance",
+                        "revision",
+                        "since",
+                        "prefixes",
+                        "states",
+                        "id",
+                        "rollouts")
                     .filter(field -> proxy.lastValue.contains('"' + field + "\":")))
             .flatMap(Function.identity())
             .toList();

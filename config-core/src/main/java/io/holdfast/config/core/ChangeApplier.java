@@ -47,6 +47,11 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
 
   protected abstract List<? extends LiveStore> stores();
 
+  /** Identifies the part of the application whose outcome this is; by default, its container. */
+  protected Object part(LiveStore store) {
+    return store;
+  }
+
   /**
    * Starts with the changes that have arrived so far.
    *
@@ -97,7 +102,9 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
   /** The outcome of an unexpected failure: the health check must not say that all is applied. */
   private Outcome failed(Throwable failure) {
     Map<String, String> reason =
-        Map.of("holdfast-config", "a change was not applied: " + failure.getClass().getName());
+        Map.of(
+            Outcome.UNEXPECTED_FAILURE,
+            "a change was not applied: " + failure.getClass().getName());
     return new Outcome(reason, outcome.restartRequired(), false, false);
   }
 
@@ -120,11 +127,18 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
             });
     outcome = next;
     for (LiveStore store : stores()) {
-      store.report(next, before.of(store).revision());
+      store.outcomes.put(part(store), next, before.of(store).revision());
       if (next.startable()) {
         store.saveIfLive(after.of(store));
       }
     }
+  }
+
+  /** Takes the outcome back, because its part of the application no longer follows the stores. */
+  public final void withdraw() {
+    stores()
+        .forEach(
+            store -> store.outcomes.put(part(store), Outcome.APPLIED, store.snapshot().revision()));
   }
 
   @Override
@@ -172,7 +186,7 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
 
   @Override
   public List<Evidence> evidence() {
-    return stores().stream().flatMap(store -> store.recentEvidence().stream()).toList();
+    return stores().stream().flatMap(store -> store.evidence().ofRecentChanges().stream()).toList();
   }
 
   @Override

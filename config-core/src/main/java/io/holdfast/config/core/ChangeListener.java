@@ -10,9 +10,4 @@ public interface ChangeListener {
 
   /** Whether the observers have been notified of every change, too. */
   boolean hasTold();
-
-  /** Whether it has refused the last change, without an outcome that says why. */
-  default boolean hasRefused() {
-    return false;
-  }
 }

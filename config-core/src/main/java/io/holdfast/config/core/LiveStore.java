@@ -13,6 +13,7 @@ import io.holdfast.config.core.rollout.Participant;
 import io.holdfast.config.core.schema.SchemaPublisher;
 import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.settings.SourceSettings;
+import io.holdfast.config.core.status.EvidenceSource;
 import io.holdfast.config.core.status.InstanceReport;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.core.status.StoreStatus;
@@ -31,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -82,7 +82,7 @@ public abstract class LiveStore implements AutoCloseable {
   /** Whether a container reports the outcome of changes. */
   private volatile boolean followed;
 
-  private volatile Outcome outcome = Outcome.APPLIED;
+  final Outcomes outcomes = new Outcomes(this::report);
 
   private final RolloutMembership rollouts =
       new RolloutMembership(this::newParticipant, this::hasStarted);
@@ -109,7 +109,8 @@ public abstract class LiveStore implements AutoCloseable {
                         names,
                         settings.layers(),
                         this::hasApplied,
-                        this::recentEvidence,
+                        this::evidence,
+                        () -> given().filter(values -> wrongStore.isEmpty()),
                         () -> hold.between(snapshot)));
     this.publisher = settings.schema().map(target -> new SchemaPublisher(connection, target));
     this.saver = LocalCache.open(settings, seal, connection).map(ValueSaver::new);
@@ -225,16 +226,7 @@ public abstract class LiveStore implements AutoCloseable {
   protected void changing(
       ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {}
 
-  /** The evidence for the latest changes outside rollouts, without those that were applied. */
-  protected abstract List<Evidence> recentEvidence();
-
-  /**
-   * The evidence for the overlay of a run.
-   *
-   * @param concerned gives its properties in a snapshot, each with the key that overrides it
-   */
-  protected abstract List<Evidence> evidenceOfRun(
-      String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned);
+  protected abstract EvidenceSource evidence();
 
   /** False while the runtime continues its start after the application's startup code. */
   protected boolean hasStarted() {
@@ -273,8 +265,7 @@ public abstract class LiveStore implements AutoCloseable {
   }
 
   /** Passes to the instance report what became of the change after the given revision. */
-  void report(Outcome outcome, long revisionBefore) {
-    this.outcome = outcome;
+  private void report(Outcome outcome, long revisionBefore) {
     report.ifPresent(instance -> instance.applied(outcome, revisionBefore));
   }
 
@@ -294,7 +285,7 @@ public abstract class LiveStore implements AutoCloseable {
   }
 
   public Outcome outcome() {
-    return outcome;
+    return outcomes.combined();
   }
 
   /** Uses the values of an earlier run, if there are any and the store has not come meanwhile. */
@@ -504,7 +495,7 @@ public abstract class LiveStore implements AutoCloseable {
     }
     problems = present;
     if (!followed) {
-      report(Outcome.APPLIED.withKeys(present), before.revision());
+      outcomes.put(this, Outcome.APPLIED.withKeys(present), before.revision());
     }
     return true;
   }
@@ -559,20 +550,20 @@ public abstract class LiveStore implements AutoCloseable {
 
     @Override
     public Outcome outcome() {
-      return readers().anyMatch(ChangeListener::hasRefused)
-          ? outcome.with(Map.of("the change", "the follower of its ConfigWatch cannot use it"))
-          : outcome;
+      return outcomes.combined();
     }
 
     @Override
     public List<Evidence> evidence(String run) {
-      return evidenceOfRun(
-          run,
-          present -> {
-            synchronized (keys) {
-              return overlays.concerned(run, present);
-            }
-          });
+      return LiveStore.this
+          .evidence()
+          .ofRun(
+              run,
+              present -> {
+                synchronized (keys) {
+                  return overlays.concerned(run, present);
+                }
+              });
     }
   }
 

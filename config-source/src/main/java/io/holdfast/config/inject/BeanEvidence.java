@@ -1,16 +1,11 @@
 package io.holdfast.config.inject;
 
+import io.holdfast.config.core.apply.Facts;
 import io.holdfast.config.core.apply.Findings;
-import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.evidence.Observation;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
-import io.holdfast.formats.rollout.Evidence;
-import io.holdfast.formats.rollout.Evidence.State;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.eclipse.microprofile.config.Config;
 
@@ -41,62 +36,44 @@ final class BeanEvidence implements Readers {
   }
 
   @Override
-  public Optional<Evidence> ofBuild(String name) {
-    if (!ignored.isFixedAtBuildTime(name)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        ignored.standing().containsKey(name)
-            ? new Evidence(name, State.BUILD_TIME, "")
-            : new Evidence(name, State.APPLIED, "the value of the build stays in effect"));
+  public boolean isFixedAtBuildTime(String name) {
+    return ignored.isFixedAtBuildTime(name);
   }
 
-  /** The weakest result counts: one reader that has applied a value does not vouch for another. */
   @Override
-  public Optional<Evidence> of(Observation seen) {
+  public void addFacts(Observation seen, Facts facts) {
     String name = seen.name();
-    Set<ValuePoint> points = values.declaredFrom(name, seen.removed());
-    List<String> rejecting =
-        new ArrayList<>(
-            findings.rejecting(
-                one ->
-                    one.holds(name)
-                        || points.stream().map(ValuePoint::title).anyMatch(one.target()::equals)));
-    catalog.startupCode().providedFrom(name).stream()
-        .filter(point -> !seen.removed() && !converts(point))
-        .forEach(point -> rejecting.add(point.title()));
-    if (!rejecting.isEmpty()) {
-      return Optional.of(seen.is(State.REJECTED, rejecting));
+    if (ignored.isFixedAtBuildTime(name)) {
+      facts.fixedAtBuildTime(!ignored.standing().containsKey(name));
+      return;
     }
+    Set<ValuePoint> points = values.declaredFrom(name, seen.removed());
+    List<String> titles = points.stream().map(ValuePoint::title).toList();
+    StartupCode code = catalog.startupCode();
+    findings.addTo(facts, name);
+    facts.rejectedBy(findings.rejecting(one -> titles.contains(one.target())));
+    facts.rejectedBy(
+        code.providedFrom(name).stream()
+            .filter(point -> !seen.removed() && !converts(point))
+            .map(ValuePoint::title)
+            .toList());
     List<RestartRequired.Reader> readers = restart.readersOf(name, points, seen.readers());
-    Set<String> stale = new HashSet<>(findings.staleReadersOf(name));
-    Set<String> later = new HashSet<>();
     for (RestartRequired.Reader reader : readers) {
       if (!reader.exists()) {
-        later.add(reader.title() + " (not run yet)");
+        facts.awaitedBy(reader.title());
       } else if (seen.changed() && seen.derived()) {
-        stale.add(reader.title());
+        facts.readEarlierBy(List.of(reader.title()));
       }
     }
-    if (!stale.isEmpty() || (seen.changed() && !later.isEmpty())) {
-      stale.addAll(later);
-      return Optional.of(seen.is(State.STARTUP, stale));
-    }
-    if (!later.isEmpty()) {
-      return Optional.of(seen.is(State.UNREAD, later));
-    }
-    List<String> unknown = catalog.startupCode().possibleReadersOf(name, points);
-    if (seen.changed() && !unknown.isEmpty() && !restart.listed.needsRestart(name)) {
-      return Optional.of(ListedProperties.unknown(name, unknown));
-    }
+    facts.possiblyKeptBy(code.possibleReadersOf(name, points));
     // A dependent bean may never have been created; a mapping is injected without a lookup.
     boolean needsLookup =
-        points.stream().anyMatch(catalog.startupCode()::isTriedByCreation)
+        points.stream().anyMatch(code::isTriedByCreation)
             || (!readers.isEmpty()
                 && points.stream().noneMatch(ValuePoint.Group.class::isInstance));
-    return points.isEmpty() || (needsLookup && !seen.lookedUp())
-        ? Optional.empty()
-        : Optional.of(seen.is(State.APPLIED, points.stream().map(ValuePoint::title).toList()));
+    if (!points.isEmpty() && (!needsLookup || seen.lookedUp())) {
+      facts.used(titles);
+    }
   }
 
   private boolean converts(ValuePoint point) {

@@ -166,6 +166,16 @@ public interface Schemas {
   }
 
   /**
+   * Returns the state of each property on the running instances that have exactly these profiles.
+   *
+   * @param dialect {@code spring} or {@code smallrye}; empty to let the store decide
+   */
+  default InstanceStates instanceStates(
+      String prefix, String application, List<String> profiles, String dialect) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no instances");
+  }
+
+  /**
    * Returns the properties that changes would change if they were written in one revision. Writes
    * nothing, and ignores their conditions. They must fit in one request.
    */

@@ -3,6 +3,7 @@ package io.holdfast.driver.internal;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
+import io.holdfast.api.holdfastpb.InstancesRequest;
 import io.holdfast.api.holdfastpb.LayersRequest;
 import io.holdfast.api.holdfastpb.PlanRequest;
 import io.holdfast.api.holdfastpb.PlanStep;
@@ -25,10 +26,12 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.ApplicationProperties;
+import io.holdfast.driver.admin.InstanceStates;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Schema;
 import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.driver.admin.Schemas;
+import io.holdfast.driver.internal.wire.InstanceMessages;
 import io.holdfast.driver.internal.wire.PlanMessages;
 import io.holdfast.driver.internal.wire.RolloutMessages;
 import io.holdfast.driver.internal.wire.Wire;
@@ -221,6 +224,21 @@ final class StoreSchemas implements Schemas {
         page ->
             calls.read(
                 "schemas.plan", SchemasGrpc.getPlanMethod(), request.setOptions(page).build()));
+  }
+
+  @Override
+  public InstanceStates instanceStates(
+      String prefix, String application, List<String> profiles, String dialect) {
+    InstancesRequest request =
+        InstancesRequest.newBuilder()
+            .setWithProperties(true)
+            .setPrefix(prefix)
+            .setApplication(AdministrativeCalls.named("application", application))
+            .addAllProfiles(profiles)
+            .setDialect(dialect)
+            .build();
+    return InstanceMessages.states(
+        calls.read("schemas.instances", SchemasGrpc.getInstancesMethod(), request));
   }
 
   @Override

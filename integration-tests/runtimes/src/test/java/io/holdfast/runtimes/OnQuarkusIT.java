@@ -11,10 +11,14 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Schemas;
 import jakarta.json.JsonObject;
 import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -263,5 +267,36 @@ class OnQuarkusIT extends MappingCases {
     assertEquals("FINE", application.read("levels", "ways.early"));
     connection.delete(key);
     application.await("levels", "ways.early", "INFO");
+  }
+
+  @Test
+  void storingTheUnchangedFilesLeavesNoFinding() throws IOException {
+    Properties files = new Properties();
+    for (String file :
+        List.of(
+            "quarkus/src/main/resources/application.properties",
+            "src/main/resources/META-INF/microprofile-config.properties")) {
+      files.load(new StringReader(Files.readString(Path.of(file))));
+    }
+    Set<String> names = new HashSet<>(files.stringPropertyNames());
+    names.removeIf(name -> name.contains("holdfast.config."));
+    put(names.stream().collect(Collectors.toMap(OWN::concat, files::getProperty)));
+    awaitCurrent(settle());
+    awaitApplied(names);
+
+    restartApplication();
+    awaitApplied(names);
+  }
+
+  /** The report of a killed process may still be there, so the latest instance counts. */
+  private void awaitApplied(Set<String> names) {
+    awaitReport(
+        report ->
+            report.containsKey("states")
+                && report.getJsonObject("states").getString("others", "").equals("applied")
+                && names.stream()
+                    .noneMatch(
+                        name -> report.toString().contains(name.replace("\"", "\\\"") + '"')),
+        "no finding for " + names);
   }
 }

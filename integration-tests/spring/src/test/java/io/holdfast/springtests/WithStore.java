@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -88,8 +89,13 @@ abstract class WithStore {
   }
 
   void start(Class<?>... beans) {
+    start(UnaryOperator.identity(), beans);
+  }
+
+  void start(UnaryOperator<SpringApplicationBuilder> customizer, Class<?>... beans) {
     context =
-        new SpringApplicationBuilder(beans)
+        customizer
+            .apply(new SpringApplicationBuilder(beans))
             .sources(List.of(beans).contains(Complete.class) ? Complete.class : Minimal.class)
             .properties(settings)
             .run(arguments.toArray(String[]::new));

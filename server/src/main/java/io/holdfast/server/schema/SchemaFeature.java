@@ -67,6 +67,7 @@ public final class SchemaFeature implements GrpcFeature {
         Rpc.forUsers("schema/delete", SchemasGrpc.getDeleteMethod()),
         Rpc.forUsers("schema/list", SchemasGrpc.getListMethod(), Trait.READ_ONLY),
         Rpc.forUsers("schema/check", SchemasGrpc.getCheckMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("schema/instances", SchemasGrpc.getInstancesMethod(), Trait.READ_ONLY),
         Rpc.forUsers("schema/layers", SchemasGrpc.getLayersMethod(), Trait.READ_ONLY),
         Rpc.forUsers("schema/plan", SchemasGrpc.getPlanMethod(), Trait.READ_ONLY),
         Rpc.forUsers("schema/properties", SchemasGrpc.getPropertiesMethod(), Trait.READ_ONLY));

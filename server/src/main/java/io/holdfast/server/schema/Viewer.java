@@ -68,7 +68,8 @@ public final class Viewer {
     return auth.isUnrestricted(caller) || auth.allows(caller, keys, AccessKind.WRITE);
   }
 
-  List<KeyRange> readableParts(KeyRange keys) {
+  /** The parts of a range that the caller may read. */
+  public List<KeyRange> readableParts(KeyRange keys) {
     return mayRead(keys) ? List.of(keys) : auth.readableParts(caller, keys);
   }
 

@@ -242,7 +242,7 @@ final class SampleRequests {
     add("holdfastpb.Encryption", "{}", "Status", "Ranges", "Change", "RewriteSchemas");
     add("holdfastpb.Schemas", "{\"target\":\"none/\",\"mode\":\"off\"}", "Set");
     add("holdfastpb.Schemas", "{\"target\":\"none/\"}", "Delete", "List");
-    add("holdfastpb.Schemas", "{}", "Check", "Plan", "Layers");
+    add("holdfastpb.Schemas", "{}", "Check", "Plan", "Layers", "Instances");
     String version = "{\"target\":\"own/none/\",\"document\":\"" + base64(VERSION) + "\"}";
     add("holdfastpb.Schemas", version, "SetNext", "CheckVersion");
     add("holdfastpb.Schemas", "{\"application\":\"none\"}", "Properties");
@@ -401,6 +401,7 @@ final class SampleRequests {
             "GET /api/v1/application-history/rollback?application=none&prefix=own/config/&revision=1",
             "GET /api/v1/rights",
             "GET /api/v1/layers",
+            "GET /api/v1/instances",
             "POST /api/v1/application-grants?role=app&application=app&as=viewer",
             "GET /api/v1/members",
             "GET /api/v1/backups",

@@ -125,7 +125,10 @@ public final class ConfigCommand extends Group {
               }
               noteUndeclared(found, store);
               Instances instances =
-                  Instances.read(connection, application, found.layers(), store::complain);
+                  Instances.read(
+                      () -> schemas.instanceStates(prefix, application, active, dialect.toString()),
+                      application,
+                      store::complain);
               store.print(answer(found, instances, RivalKeys.read(connection, found, dialect)));
               store.explainMasks(values.masksAny(found));
               return 0;
@@ -237,11 +240,7 @@ public final class ConfigCommand extends Group {
     if (property.declared().filter(Declaration::restartRequired).isPresent()) {
       notes.add("read at startup");
     }
-    instances
-        .byState(property)
-        .forEach(
-            (state, names) ->
-                notes.add(state + " on " + names.size() + " of " + instances.count()));
+    notes.addAll(instances.notes(property.name()));
     return notes;
   }
 
@@ -264,7 +263,8 @@ public final class ConfigCommand extends Group {
     property.suggestion().ifPresent(name -> json.put("suggestion", name));
     property.problem().ifPresent(problem -> json.put("problem", problem));
     json.put("overlaps", rivals.of(property.name()).stream().map(RivalKeys.Group::json).toList());
-    json.put("instances", instances.byState(property));
+    json.put("instances", instances.byState(property.name()));
+    json.put("overridden_by", instances.overriding(property.name()));
     return json;
   }
 

@@ -1,124 +1,90 @@
 package io.holdfast.server.cli.admin;
 
-import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
-import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.KeyValue;
-import io.holdfast.driver.RangeRequest;
-import io.holdfast.driver.admin.ApplicationProperties.Property;
-import io.holdfast.formats.parse.Syntax;
-import io.holdfast.formats.parse.Tree;
+import io.holdfast.driver.admin.InstanceStates;
+import io.holdfast.driver.admin.InstanceStates.State;
+import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
-import io.holdfast.formats.text.Warnings;
 import io.holdfast.server.cli.TerminalText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 
-/** The reporting instances of an application that read one list of layers. */
-record Instances(List<Report> reports) {
-
-  /**
-   * What one instance has reported.
-   *
-   * @param rejected the targets and reasons of its rejections, which name the properties
-   */
-  record Report(
-      String name,
-      long revision,
-      List<String> rejected,
-      List<String> restartRequired,
-      List<String> startFallback) {}
-
-  static Instances read(
-      Connection store, String application, List<String> layers, Consumer<String> warnings) {
-    List<Report> reports = new ArrayList<>();
-    String folder = ReportKey.prefixOf(application);
+/** Shows what the server says about the running instances that read one list of layers. */
+record Instances(InstanceStates states) {
+  static Instances read(Supplier<InstanceStates> call, String name, Consumer<String> warnings) {
+    InstanceStates states;
     try {
-      for (KeyValue stored : store.range(RangeRequest.of(KeyRange.prefix(folder))).keyValues()) {
-        try {
-          if (layers.stream().allMatch(layer -> ReportKey.allows(stored.key().toString(), layer))) {
-            parse(stored.value().asUtf8(), layers).ifPresent(reports::add);
-          }
-        } catch (IllegalArgumentException invalid) {
-          warnings.accept("warning: a key under " + folder + " is not an instance report");
-        }
-      }
+      states = call.get();
     } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
+      boolean earlierRelease = failed.errorState() == ErrorState.NOT_SUPPORTED;
+      if (!earlierRelease && failed.reason() != ErrorReason.TOO_LARGE_TO_CHECK) {
         throw failed;
       }
-      warnings.accept("warning: instances are left out: no permission to read " + folder);
+      warnings.accept(
+          "warning: instances are left out: "
+              + (earlierRelease
+                  ? "upgrade the members to see their states"
+                  : "increase the members' heap to see the states of so many"));
+      return new Instances(new InstanceStates(true, 0, List.of(), Map.of()));
     }
-    for (Report report : reports) {
-      if (!report.startFallback.isEmpty()) {
+    String folder = ReportKey.prefixOf(name);
+    if (!states.permitted()) {
+      warnings.accept("warning: instances are left out: no permission to read " + folder);
+    } else if (states.invalid() > 0) {
+      warnings.accept("warning: a key under " + folder + " is not an instance report");
+    }
+    for (InstanceStates.Instance one : states.instances()) {
+      if (!one.startFallback().isEmpty()) {
         warnings.accept(
             TerminalText.line(
-                "warning: "
-                    + report.name
-                    + " started with the last good values; changed since then: "
-                    + String.join(", ", report.startFallback)));
+                "warning: %s started with the last good values; changed since then: %s"
+                    .formatted(one.name(), String.join(", ", one.startFallback()))));
       }
     }
-    return new Instances(reports);
+    return new Instances(states);
   }
 
-  private static Optional<Report> parse(String text, List<String> layers) {
-    return Syntax.JSON.trees(text, true, new Warnings()).stream()
-        .filter(Tree.Mapping.class::isInstance)
-        .map(Tree.Mapping.class::cast)
-        .filter(json -> texts(json.get("prefixes")).equals(layers))
-        .findFirst()
-        .map(
-            json ->
-                new Report(
-                    json.text("instance").orElse(""),
-                    Long.parseLong(json.text("revision").orElse("")),
-                    texts(json.get("rejected")),
-                    texts(json.get("restartRequired")),
-                    texts(json.get("startFallback"))));
-  }
-
-  /** The strings anywhere in a value. */
-  private static List<String> texts(Optional<Tree> value) {
-    List<String> texts = new ArrayList<>();
-    Tree tree = value.orElse(null);
-    if (tree instanceof Tree.Scalar scalar) {
-      texts.add(scalar.value().toString());
-    } else if (tree instanceof Tree.Sequence list) {
-      list.elements().forEach(element -> texts.addAll(texts(Optional.of(element))));
-    } else if (tree instanceof Tree.Mapping object) {
-      object.members().forEach(member -> texts.addAll(texts(Optional.of(member.value()))));
-    }
-    return texts;
-  }
-
-  int count() {
-    return reports.size();
-  }
-
-  /** The names of the instances, by what they have made of a property. */
-  Map<String, List<String>> byState(Property property) {
-    Pattern named =
-        Pattern.compile("(?<![\\w.-])" + Pattern.quote(property.name()) + "(?![\\w-]|\\.\\w)");
+  /** The names of the instances, by the state of a property on them. */
+  Map<String, List<String>> byState(String property) {
     Map<String, List<String>> names = new TreeMap<>();
-    for (Report report : reports) {
-      Optional<String> state =
-          property
-              .source()
-              .map(source -> source.modRevision() <= report.revision ? "applied" : "pending");
-      if (report.rejected.stream().anyMatch(text -> named.matcher(text).find())) {
-        state = Optional.of("rejected");
-      } else if (report.restartRequired.contains(property.name())) {
-        state = Optional.of("restart required");
-      }
-      state.ifPresent(one -> names.computeIfAbsent(one, key -> new ArrayList<>()).add(report.name));
+    for (State one : of(property)) {
+      names.computeIfAbsent(label(one), first -> new ArrayList<>()).addAll(one.instances());
     }
     return names;
+  }
+
+  /** The sources that override a property. */
+  List<String> overriding(String property) {
+    return of(property).stream()
+        .filter(one -> one.state().equals(Evidence.State.OVERRIDDEN.label()))
+        .map(State::detail)
+        .toList();
+  }
+
+  List<String> notes(String property) {
+    List<String> notes = new ArrayList<>();
+    byState(property)
+        .forEach(
+            (state, names) -> {
+              String note = state + " on " + names.size() + " of " + states.instances().size();
+              boolean overridden = state.equals(Evidence.State.OVERRIDDEN.label());
+              notes.add(
+                  overridden ? note + " by " + String.join(", ", overriding(property)) : note);
+            });
+    return notes;
+  }
+
+  private List<State> of(String property) {
+    return states.properties().getOrDefault(property, List.of());
+  }
+
+  private static String label(State one) {
+    return one.state().equals(Evidence.State.STARTUP.label()) ? "restart required" : one.state();
   }
 }

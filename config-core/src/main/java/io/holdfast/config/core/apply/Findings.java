@@ -7,7 +7,6 @@ import io.holdfast.formats.text.ShortList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Records which changes are rejected and which need a restart, logs them, and gives the evidence
- * for them. One thread at a time updates it, and any thread may read it.
+ * Records which changes are rejected and which need a restart, and logs them. One thread at a time
+ * updates it, and any thread may read it.
  */
 public final class Findings {
   private static final System.Logger LOG = Loggers.named("Findings");
@@ -75,15 +74,10 @@ public final class Findings {
     return rejections.stream().filter(matches).map(Rejection::target).distinct().sorted().toList();
   }
 
-  /** Returns the evidence for a property that is rejected or needs a restart. */
-  public Optional<Evidence> evidenceOf(String name) {
-    List<String> targets = rejecting(one -> one.holds(name));
-    if (!targets.isEmpty()) {
-      return Optional.of(new Evidence(name, Evidence.State.REJECTED, String.join(", ", targets)));
-    }
-    return Optional.of(staleReadersOf(name))
-        .filter(readers -> !readers.isEmpty())
-        .map(readers -> new Evidence(name, Evidence.State.STARTUP, String.join(", ", readers)));
+  /** Adds who has rejected a property, and who keeps an earlier value of it. */
+  public void addTo(Facts facts, String name) {
+    facts.rejectedBy(rejecting(one -> one.holds(name)));
+    facts.keptBy(staleReadersOf(name));
   }
 
   Outcome conclude(List<Rejection> standing, Outcome others, long revision, Set<String> changed) {

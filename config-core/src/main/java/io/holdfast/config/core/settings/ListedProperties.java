@@ -1,9 +1,6 @@
 package io.holdfast.config.core.settings;
 
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.rollout.Evidence;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -15,6 +12,8 @@ import java.util.regex.Pattern;
  * @param relaxed whether names are compared as Spring Boot does
  */
 public record ListedProperties(List<String> live, List<String> restart, boolean relaxed) {
+  public static final ListedProperties NONE = new ListedProperties(List.of(), List.of(), false);
+
   /** Stands for the reader of a property that is listed as requiring a restart. */
   public static final String READER =
       "the application, according to " + ConfigSetting.RESTART_PROPERTIES.key();
@@ -37,24 +36,6 @@ public record ListedProperties(List<String> live, List<String> restart, boolean 
   /** Returns what the lists say about a property, or else what the analysis has found. */
   public boolean needsRestart(String name, boolean found) {
     return found ? !isLive(name) : needsRestart(name);
-  }
-
-  /** Returns the evidence for a property that is listed as live, and not rejected or overridden. */
-  public static Evidence applied(String name) {
-    return new Evidence(
-        name, Evidence.State.APPLIED, "listed in " + ConfigSetting.LIVE_PROPERTIES.key());
-  }
-
-  /** Returns the evidence for a property that some code may or may not read only once. */
-  public static Evidence unknown(String name, Collection<String> readers) {
-    return new Evidence(
-        name,
-        Evidence.State.UNREAD,
-        "it is not known whether %s keeps the previous value; list the property in %s or %s"
-            .formatted(
-                Collections.min(readers),
-                ConfigSetting.LIVE_PROPERTIES.key(),
-                ConfigSetting.RESTART_PROPERTIES.key()));
   }
 
   /** An entry also matches the elements of a list. Returns -1 if none matches. */

@@ -1,5 +1,6 @@
 package io.holdfast.config.core.status;
 
+import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.keys.Layers;
 import io.holdfast.config.core.log.Loggers;
 import io.holdfast.driver.Bytes;
@@ -106,8 +107,16 @@ public final class InstanceReport implements AutoCloseable {
    */
   private record Applied(Outcome outcome, Optional<Running> heldAt) {}
 
+  /**
+   * @param seen the revision that {@code states} describes, which may not be applied completely
+   */
   private record State(
-      Running running, Outcome outcome, List<Evidence> evidence, List<String> startFallback) {}
+      Running running,
+      long seen,
+      Outcome outcome,
+      List<Evidence> evidence,
+      Optional<ReportedStates> states,
+      List<String> startFallback) {}
 
   private record Content(State state, Participation participation) {}
 
@@ -122,9 +131,11 @@ public final class InstanceReport implements AutoCloseable {
       new Participation(Optional.empty(), Phase.RUNNING, List.of(), Optional.empty());
   private final BooleanSupplier settled;
   private final Supplier<List<String>> startFallback;
-  private final Supplier<List<Evidence>> evidence;
+  private final Supplier<EvidenceSource> evidence;
+  private final Supplier<Optional<ConfigSnapshot>> given;
 
   // The writer's own.
+  private final StateSurvey survey = new StateSurvey();
   private Optional<State> lastSettled = Optional.empty();
   private Optional<Content> written = Optional.empty();
   private boolean warned;
@@ -140,17 +151,19 @@ public final class InstanceReport implements AutoCloseable {
    * application reads. No new revision is reported while {@code settled} says that a change is
    * being applied.
    *
-   * @param evidence the latest changes outside rollouts that were not applied
+   * @param given the values in effect, if they are those of the store
    */
   public InstanceReport(
       Connection connection,
       Names names,
       Layers layers,
       BooleanSupplier settled,
-      Supplier<List<Evidence>> evidence,
+      Supplier<EvidenceSource> evidence,
+      Supplier<Optional<ConfigSnapshot>> given,
       Supplier<List<String>> startFallback) {
     this.startFallback = startFallback;
     this.evidence = evidence;
+    this.given = given;
     this.settled = settled;
     this.connection = connection;
     this.names = names;
@@ -293,17 +306,21 @@ public final class InstanceReport implements AutoCloseable {
   private Optional<Content> content() {
     Optional<Running> seen = running;
     if (settled.getAsBoolean()) {
-      Applied last = applied;
-      lastSettled =
-          seen.map(
-              latest ->
-                  new State(
-                      last.heldAt().orElse(latest),
-                      last.outcome(),
-                      evidence.get(),
-                      startFallback.get()));
+      lastSettled = seen.map(this::state);
     }
     return lastSettled.map(state -> new Content(state, participation));
+  }
+
+  private State state(Running seen) {
+    Applied last = applied;
+    List<Evidence> recent = evidence.get().ofRecentChanges();
+    return new State(
+        last.heldAt().orElse(seen),
+        seen.revision(),
+        last.outcome(),
+        recent,
+        given.get().flatMap(values -> survey.of(values, last.outcome(), recent, evidence.get())),
+        startFallback.get());
   }
 
   private void turn() {
@@ -380,6 +397,7 @@ public final class InstanceReport implements AutoCloseable {
     if (!now.evidence().isEmpty()) {
       putEvidence(json, now.evidence());
     }
+    now.states().ifPresent(states -> json.put("states", states.json(now.seen())));
     content.participation().id().ifPresent(id -> json.put("id", id));
     Phase phase = content.participation().phase();
     if (phase != Phase.RUNNING) {
@@ -465,7 +483,7 @@ public final class InstanceReport implements AutoCloseable {
         "target", shortened(entry.getKey()), "reason", shortened(entry.getValue()));
   }
 
-  private static String shortened(String text) {
+  static String shortened(String text) {
     return text.codePointCount(0, text.length()) <= TEXT_MAX
         ? text
         : text.substring(0, text.offsetByCodePoints(0, TEXT_MAX)) + "...";

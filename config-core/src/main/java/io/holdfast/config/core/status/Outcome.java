@@ -27,6 +27,9 @@ public record Outcome(
   /** Ends a published reason from which details are left out. */
   public static final String SEE_LOG = "; the instance's log has the details";
 
+  /** The target of a failure after which it is not known what the application has. */
+  public static final String UNEXPECTED_FAILURE = "holdfast-config";
+
   public static final Outcome APPLIED = new Outcome(Map.of(), Set.of(), true, true);
 
   /** Takes sorted copies. */
@@ -56,6 +59,18 @@ public record Outcome(
     Map<String, String> shown = new HashMap<>(published);
     problems.forEach((target, reason) -> shown.put(target, publishable.apply(reason)));
     return new Outcome(all, shown, restartRequired, complete && problems.isEmpty(), startable);
+  }
+
+  /** This outcome together with that of another part of the application. */
+  public Outcome and(Outcome other) {
+    Map<String, String> all = new HashMap<>(other.rejected);
+    all.putAll(rejected);
+    Map<String, String> shown = new HashMap<>(other.published);
+    shown.putAll(published);
+    Set<String> restart = new TreeSet<>(restartRequired);
+    restart.addAll(other.restartRequired);
+    return new Outcome(
+        all, shown, restart, complete && other.complete, startable && other.startable);
   }
 
   /**

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.config.core.apply.FakeAdapter.Step;
 import io.holdfast.config.core.apply.FakeTarget.Kind;
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.formats.rollout.Evidence;
 import java.util.ArrayList;
@@ -250,7 +251,11 @@ final class SimulatedChanges {
 
     Set<String> heldBack = result.offered().changedIn(result.accepted());
     for (String name : NAMES) {
-      Optional<Evidence.State> state = findings.evidenceOf(name).map(Evidence::state);
+      Facts facts = new Facts(name, true);
+      findings.addTo(facts, name);
+      Optional<Evidence.State> state =
+          Optional.of(facts.decide(ListedProperties.NONE).state())
+              .filter(one -> one != Evidence.State.UNREAD);
       if (heldBack.contains(name)) {
         assertEquals(Optional.of(Evidence.State.REJECTED), state, name + " is silently held back");
       } else if (rejecting.isEmpty()) {

@@ -1,9 +1,6 @@
 package io.holdfast.config.internal.evidence;
 
-import io.holdfast.formats.rollout.Evidence;
-import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
 
 /**
  * What the lookups show about a property that a change concerns.
@@ -20,9 +17,4 @@ public record Observation(
     boolean derived,
     boolean removed,
     boolean lookedUp,
-    List<Reads.Reader> readers) {
-  /** The evidence for this property, with the sorted details. */
-  public Evidence is(Evidence.State state, Collection<String> details) {
-    return new Evidence(name, state, String.join(", ", new TreeSet<>(details)));
-  }
-}
+    List<Reads.Reader> readers) {}

@@ -1,8 +1,6 @@
 package io.holdfast.config.internal.evidence;
 
-import io.holdfast.formats.rollout.Evidence;
-import java.util.List;
-import java.util.Optional;
+import io.holdfast.config.core.apply.Facts;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -12,16 +10,12 @@ import org.eclipse.microprofile.config.Config;
 public interface Readers {
   Config config();
 
-  /** The evidence for a property that the build has fixed; empty for any other. */
-  default Optional<Evidence> ofBuild(String name) {
-    return Optional.empty();
+  default boolean isFixedAtBuildTime(String name) {
+    return false;
   }
 
-  /** The evidence for a property that is not overridden; empty if only a lookup can apply it. */
-  default Optional<Evidence> of(Observation seen) {
-    List<String> titles = seen.readers().stream().map(Reads.Reader::title).toList();
-    return titles.isEmpty()
-        ? Optional.empty()
-        : Optional.of(seen.is(Evidence.State.STARTUP, titles));
+  /** Adds what the declarations show about a property. */
+  default void addFacts(Observation seen, Facts facts) {
+    facts.readEarlierBy(seen.readers().stream().map(Reads.Reader::title).toList());
   }
 }

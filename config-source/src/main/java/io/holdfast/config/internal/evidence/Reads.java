@@ -282,6 +282,10 @@ public final class Reads {
     names.values().forEach(Name::examineAgain);
   }
 
+  public boolean isStarting() {
+    return phase == Phase.STARTING;
+  }
+
   /** An application observes changes itself; without a container, that ends its start. */
   public void watched() {
     if (phase == Phase.UNKNOWN) {

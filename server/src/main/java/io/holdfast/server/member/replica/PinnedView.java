@@ -11,6 +11,7 @@ import io.holdfast.server.mvcc.PairVisitor;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.ResultMeter;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 public record PinnedView(MvccStore store, long revision, ResultMeter meter) implements StoreView {
   private static final int ATTEMPTS_MAX = 8;
   private static final long PAIR_BYTES = 200;
+  private static final long COUNT_STEPS = 20;
 
   /** At the current revision, counted only by the {@link WorkMeter} of the thread. */
   public static PinnedView of(MvccStore store) {
@@ -46,6 +48,19 @@ public record PinnedView(MvccStore store, long revision, ResultMeter meter) impl
             .keyValues()
             .stream()
             .findFirst();
+  }
+
+  @Override
+  public OptionalLong countAt(KeyRange range, long past) {
+    if (past < Math.max(1, store.compactRevision()) || past > revision) {
+      return OptionalLong.empty();
+    }
+    long count =
+        store
+            .inspect(RangeQuery.builder(range).revision(past).countOnly(true).build(), meter)
+            .count();
+    WorkMeter.spend(COUNT_STEPS * (1 + count));
+    return OptionalLong.of(count);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.holdfast.server.member.replica;
 
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** The store at one revision. */
@@ -20,6 +21,11 @@ public interface StoreView {
 
   /** Shows the keys of a range in order, one at a time. */
   void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor);
+
+  /** How many keys a range had at an earlier revision; empty if that is no longer known. */
+  default OptionalLong countAt(KeyRange range, long past) {
+    return OptionalLong.empty();
+  }
 
   /**
    * Shows each key of a range that was put after a revision and exists now. It may show others too.

@@ -9,6 +9,8 @@ import io.holdfast.api.etcdserverpb.TxnRequest;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.DeclaredSecret;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
+import io.holdfast.api.holdfastpb.InstancesRequest;
+import io.holdfast.api.holdfastpb.InstancesResponse;
 import io.holdfast.api.holdfastpb.KeyChange;
 import io.holdfast.api.holdfastpb.LayersRequest;
 import io.holdfast.api.holdfastpb.LayersResponse;
@@ -298,6 +300,29 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
     return StoredValue.of(
         Octets.of(put.getValue().toByteArray()),
         Optional.of(put.getContentType().toStringUtf8().strip()).filter(type -> !type.isEmpty()));
+  }
+
+  @Override
+  public void instances(InstancesRequest request, StreamObserver<InstancesResponse> observer) {
+    String name = request.getApplication();
+    Answers.send(
+        observer,
+        () -> {
+          boolean all = name.isEmpty() && !request.getWithProperties();
+          if (!(all || Layer.isName(name)) || !areProfiles(request.getProfilesList())) {
+            throw invalid(
+                "expected an application and up to 16 profiles, without slashes or commas");
+          }
+          return request.getWithProperties()
+              ? schemas()
+                  .instances(
+                      caller(),
+                      new ApplicationKeys(request.getPrefix(), name),
+                      reversed(request.getProfilesList()),
+                      PlanMessages.dialect(request.getDialect()))
+              : schemas().instances(caller(), all ? Optional.empty() : Optional.of(name));
+        },
+        InstanceMessages::response);
   }
 
   @Override

@@ -32,6 +32,7 @@ import io.holdfast.server.schema.TeamSecrets;
 import io.holdfast.server.schema.Viewer;
 import io.holdfast.server.schema.Write;
 import io.holdfast.server.schema.application.PropertyTable;
+import io.holdfast.server.schema.instance.InstanceTable;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.LeaseService;
@@ -373,6 +374,32 @@ public record SchemaUseCases(
           return new Properties(
               check.table(place, profiles, assumed, maskEncrypted, expand),
               check.directory().unknownProfiles().ofRead(place, profiles));
+        });
+  }
+
+  /** The instances of one application or of all, without the states of their properties. */
+  public CompletionStage<Response<InstanceTable>> instances(
+      Caller caller, Optional<String> application) {
+    return read(
+        caller,
+        check -> InstanceTable.of(check.store(), check.viewer(), application, Optional.empty()));
+  }
+
+  /** The instances of an application, with the states of its properties under some profiles. */
+  public CompletionStage<Response<InstanceTable>> instances(
+      Caller caller, ApplicationKeys place, List<String> profiles, Optional<Dialect> assumed) {
+    return read(
+        caller,
+        check -> {
+          member
+              .applier()
+              .auth()
+              .checkKeys(caller, KeyRange.prefix(place.target()), AccessKind.READ);
+          return InstanceTable.of(
+              check.store(),
+              check.viewer(),
+              Optional.of(place.application()),
+              Optional.of(check.table(place, profiles, assumed, false, false)));
         });
   }
 

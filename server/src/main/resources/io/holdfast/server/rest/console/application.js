@@ -1,7 +1,7 @@
 // The frame around the pages of one application. Each of its tabs is a page of the console.
 import {encryptionBadge, encryptionOf, isReadable, readLayers} from './catalog.js';
 import {address, ask, bar, element, field, input, note} from './dom.js';
-import {REPORTS, currentBadge, instanceSorting, instanceTable, readReports, reportScopes, reportsNote, withStates} from './instances.js';
+import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportScopes, reportsNote} from './instances.js';
 import {textTab} from './lines.js';
 import {livePart} from './live.js';
 import {addressOf, concerns, folderOf, layerOf, placeOf, placeOfReport, readSchemas} from './places.js';
@@ -69,7 +69,7 @@ function instancesTab(place, signal) {
   const sorting = instanceSorting(() => part.refresh());
   const part = livePart(signal, key => key.startsWith(`${REPORTS}${place.application}/`) || concerns(place)(key), async () => {
     const read = await readReports(place.application);
-    const instances = await withStates((read?.reports ?? []).filter(report => folderOf(placeOfReport(report)) === folderOf(place)));
+    const instances = byAttention((read?.reports ?? []).filter(report => folderOf(placeOfReport(report)) === folderOf(place)));
     return [
       instances.length > 0 && [bar(currentBadge(instances), note('Instances of all profiles')), instanceTable(place.application, instances, sorting)],
       reportsNote(read !== undefined),

@@ -1,7 +1,7 @@
 // All applications: those with keys, with a schema, or with instances that report.
 import {encryptionBadge, encryptionOf, isReadable, readLayers, shownChange} from './catalog.js';
 import {address, badge, bar, button, count, element, input, note} from './dom.js';
-import {REPORTS, currentBadge, instanceSorting, instanceTable, readReports, reportsNote, withStates} from './instances.js';
+import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportsNote} from './instances.js';
 import {livePart, onChange} from './live.js';
 import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, placeOfReport, readSchemas, usualPrefixOf} from './places.js';
 import {mayChange, mayCreateIn, nameOf, rights} from './rights.js';
@@ -82,7 +82,7 @@ export function applicationsPage(name, signal) {
   const isInLayer = key => !key.startsWith('holdfast/') && (usualPrefixOf(key) !== undefined || [...roots].some(root => root && key.startsWith(root)));
   const sources = [
     cached(signal, isInLayer, () => readLayers({prefix: name || undefined})), cached(signal, key => key.startsWith(SCHEMAS), readSchemas),
-    cached(signal, key => key.startsWith(REPORTS), readReports), cached(signal, () => false, async () => (name ? [name] : usualPrefixes())),
+    cached(signal, key => key.startsWith(REPORTS) || isInLayer(key), readReports), cached(signal, () => false, async () => (name ? [name] : usualPrefixes())),
   ];
   const part = livePart(signal, key => key.startsWith(REPORTS) || key.startsWith(SCHEMAS) || isInLayer(key), async () => {
     const [layers, schemas, read, usable] = await Promise.all(sources.map(source => source()));
@@ -93,8 +93,7 @@ export function applicationsPage(name, signal) {
     filter.hidden = all.length === 0;
     const matching = sorting.sorted(all.filter(one => hasInName(one, filter.value.trim())));
     page = Math.min(page, Math.max(0, Math.ceil(matching.length / PAGE_SIZE) - 1));
-    const shown = await Promise.all(matching.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE)
-      .map(async one => ({...one, instances: await withStates(one.reports, layers)})));
+    const shown = matching.slice(page * PAGE_SIZE, (page + 1) * PAGE_SIZE).map(one => ({...one, instances: byAttention(one.reports)}));
     return [
       all.length === 0 ? firstStep(prefixes.some(mayCreateIn) && create) : [
         pager(page, matching.length, turnTo),

@@ -36,9 +36,9 @@ export const addressOf = (page, {prefix, application, profile}) =>
   address(page, `${prefix}${application}${profile && ','}${profile}`).replaceAll('%2C', ',');
 
 /** The place that an instance reads, from its layers. */
-export function placeOfReport({prefixes}) {
-  const {prefix, application} = placeOf(prefixes[0] ?? '');
-  const profiles = prefixes.filter(layer => layer.startsWith(`${prefix}${application},`)).map(layer => placeOf(layer).profile);
+export function placeOfReport({layers}) {
+  const {prefix, application} = placeOf(layers[0]);
+  const profiles = layers.filter(layer => layer.startsWith(`${prefix}${application},`)).map(layer => placeOf(layer).profile);
   return {prefix, application, profile: profiles.reverse().join(',')};
 }
 

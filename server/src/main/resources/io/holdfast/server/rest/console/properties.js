@@ -20,10 +20,17 @@ const HEADS = ['Property', 'Value', 'Layer', 'Type', 'Default', 'Last change', '
 const ROWS_STEP = 100;
 const RETRY_MILLIS = 3000;
 const MODES = {enforce: ['schema enforced', 'good'], warn: ['schema warns only', 'warn'], off: ['schema checks off', 'warn']};
-const STATES = {rejected: ['rejected it', 'bad'], restart: ['need a restart', 'warn'], pending: ['unconfirmed', ''], applied: ['have it', 'good']};
+const STATES = {
+  rejected: ['rejected it', 'bad'], 'build-time': ['fixed it at build time', 'bad'], startup: ['need a restart', 'warn'], overridden: ['override it', 'warn'],
+  unread: ['have not read it', ''], pending: ['unconfirmed', ''], received: ['received it', ''], applied: ['applied it', 'good'],
+};
+const EXPLANATIONS = {
+  pending: 'Unconfirmed: the instance has not reported since this value was stored.',
+  received: 'Received: the instance has the value, but does not say whether the application uses it. It is starting, or has an earlier library.',
+};
 
 const needsAttention = ({problem: cause, unknown, source, declared, instances, hidden = []}) =>
-  Boolean(cause || unknown || (source && declared?.buildTime) || hidden.some(({tied}) => tied) || instances.rejected || instances.restart);
+  Boolean(cause || unknown || (source && declared?.buildTime) || hidden.some(({tied}) => tied) || instances.rejected || instances.startup || instances.overridden);
 const VIEWS = {
   all: ['All properties', () => true],
   attention: ['Need attention', needsAttention],
@@ -50,33 +57,15 @@ async function authorsOf(place, properties) {
   return authors;
 }
 
-/** An instance names a single value by its property, a mapping only in the reason, and a document by its key. */
-function rejectionOf({rejected}, {name, source}) {
-  const mentions = text => text.split(/[\s'“”:,;()]+/).some(word => word === name || word === `${name}.` || word === `"${name}"` || word === source?.key);
-  return rejected.find(({target, reason}) => mentions(target) || mentions(reason));
-}
+const countOf = groups => groups.reduce((sum, {names}) => sum + names.length, 0);
 
-/** The instances by their state for one property; a state that none has is absent. */
-function instancesFor(property, reports) {
-  return Object.groupBy(reports, report => {
-    if (report.rejected.length > 0 && rejectionOf(report, property)) {
-      return 'rejected';
-    } else if (report.restartRequired.includes(property.name)) {
-      return 'restart';
-    }
-    return report.revision >= (property.source?.modRevision ?? 0) ? 'applied' : 'pending';
-  });
-}
-
-function showInstances(property) {
-  const box = dialog(`Instances with ${property.name}`, element('div', {class: 'changes', role: 'group', 'aria-label': 'Instances', tabindex: '0'},
-    Object.entries(STATES).filter(([state]) => property.instances[state]).map(([state, [text, mood]]) => {
-      const byReason = Map.groupBy(property.instances[state], report => (state === 'rejected' ? rejectionOf(report, property).reason : ''));
-      return [bar(badge(`${property.instances[state].length} ${text}`, mood)), [...byReason].map(([reason, reports]) => [
-        reason && element('p', {class: 'notice bad'}, reason),
-        element('ul', {class: 'names'}, reports.map(({instance}) => instance).sort((one, other) => one.localeCompare(other, 'en', {numeric: true}))
-          .map(name => element('li', {}, name)))])];
-    }), property.instances.pending && note('Unconfirmed: the last revision that the instance applied completely is older than this value.')),
+function showInstances({name, instances}) {
+  const box = dialog(`Instances with ${name}`, element('div', {class: 'changes', role: 'group', 'aria-label': 'Instances', tabindex: '0'},
+    Object.entries(STATES).filter(([state]) => instances[state]).map(([state, [text, mood]]) => [
+      bar(badge(`${countOf(instances[state])} ${text}`, mood)), EXPLANATIONS[state] && note(EXPLANATIONS[state]),
+      instances[state].map(({detail, names}) => [
+        detail && element('p', {class: `notice ${mood}`}, detail),
+        element('ul', {class: 'names'}, names.toSorted((one, other) => one.localeCompare(other, 'en', {numeric: true})).map(one => element('li', {}, one)))])])),
   bar(button('Close', () => box.close())));
   box.className = 'wide';
 }
@@ -130,7 +119,7 @@ class PropertyTable {
       try {
         if (!signal.aborted) {
           stored ??= this.#readStored();
-          this.#update(...await Promise.all([stored, readReports(place.application)]));
+          this.#update(...await Promise.all([stored, readReports(place.application, place)]));
         }
       } catch (failure) {
         stored = undefined;
@@ -158,8 +147,8 @@ class PropertyTable {
   }
 
   #update(stored, read) {
-    const reports = (read?.reports ?? []).filter(report => addressOf('', placeOfReport(report)) === addressOf('', this.#place));
-    const properties = stored.properties.map(property => ({...property, instances: property.unknown || property.declared?.buildTime ? {} : instancesFor(property, reports)}))
+    const reports = (read?.reports ?? []).filter(report => report.selected);
+    const properties = stored.properties.map(property => ({...property, instances: Object.groupBy(read?.states.get(property.name) ?? [], ({state}) => state)}))
       .sort((one, other) => compare(one.name, other.name));
     const elsewhere = Map.groupBy((read?.reports ?? []).map(placeOfReport)
       .filter(place => folderOf(place) === folderOf(this.#place) && place.profile !== this.#place.profile), place => place.profile);
@@ -248,7 +237,7 @@ class PropertyTable {
       [property.declared, ({declared} = property) => declared && [element('code', {}, shownName(typeOf(declared))), rulesOf(declared) && note(rulesOf(declared))]],
       [[property.declared, property.secret], ({declared} = property) => declared?.default !== undefined && shownProperty(property, declared.default)],
       [author, () => author && shownChange(author)],
-      [Object.entries(instances).map(([state, reports]) => [state, reports.length]), () => this.#instancesCell(property)],
+      [Object.entries(instances).map(([state, groups]) => [state, countOf(groups)]), () => this.#instancesCell(property)],
     ].forEach(([content, render], column) => {
       const signature = JSON.stringify(content ?? null);
       if (signatures[column] !== signature) {
@@ -303,7 +292,7 @@ class PropertyTable {
 
   #instancesCell({name, instances}) {
     const states = Object.entries(STATES).filter(([state]) => instances[state]);
-    return states.length > 0 && button(states.map(([state, [text, mood]]) => [badge(`${instances[state].length} ${text}`, mood), ' ']),
+    return states.length > 0 && button(states.map(([state, [text, mood]]) => [badge(`${countOf(instances[state])} ${text}`, mood), ' ']),
       () => showInstances(this.#current(name)), {class: 'plain', title: 'List the instances'});
   }
 

@@ -13,6 +13,7 @@ import io.holdfast.config.core.rollout.ReadinessCheck;
 import io.holdfast.config.core.schema.SchemaPublisher;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.core.status.ApplicationStatus;
+import io.holdfast.config.core.status.EvidenceSource;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.driver.shared.internal.SharedSettings;
 import io.holdfast.formats.rollout.Evidence;
@@ -41,7 +42,9 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   private final Applier applier = new Applier();
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicBoolean begun = new AtomicBoolean();
+  private final EvidenceSource evidence = new Examiner();
   private volatile boolean following;
+  private volatile boolean ready;
 
   /** What the application has started with. */
   private ConfigSnapshot offered = ConfigSnapshot.EMPTY;
@@ -115,6 +118,7 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
 
   /** The application's runners have returned, or keep running as its work. */
   public void ready() {
+    ready = true;
     rollouts().started();
     // Examines the beans now, so that the first change does not wait for it.
     wake();
@@ -153,15 +157,27 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   }
 
   @Override
-  protected List<Evidence> recentEvidence() {
-    return updater.evidence().ofRecentChanges();
+  protected EvidenceSource evidence() {
+    return evidence;
   }
 
-  @Override
-  protected List<Evidence> evidenceOfRun(
-      String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned) {
-    ConfigSnapshot present = snapshot();
-    return updater.evidence().ofRollout(concerned.apply(present), present);
+  private final class Examiner implements EvidenceSource {
+    @Override
+    public List<Evidence> ofRecentChanges() {
+      return updater.evidence().ofRecentChanges();
+    }
+
+    @Override
+    public List<Evidence> ofRun(
+        String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned) {
+      ConfigSnapshot present = snapshot();
+      return updater.evidence().ofRollout(concerned.apply(present), present);
+    }
+
+    @Override
+    public Optional<Function<String, Evidence>> ofStored() {
+      return ready && following ? Optional.of(updater.evidence()::of) : Optional.empty();
+    }
   }
 
   @Override

@@ -47,6 +47,14 @@ final class Listeners {
     return new HashMap<>(failures);
   }
 
+  boolean hasFailedOn(String name) {
+    return failures.containsKey(targetOf(name));
+  }
+
+  private static String targetOf(String name) {
+    return name + " (a listener)";
+  }
+
   void announce(ApplicationEventPublisher events, Set<String> restartRequired) {
     List<Runnable> calls = new ArrayList<>();
     ConfigChangedEvent event;
@@ -63,7 +71,7 @@ final class Listeners {
     if (!event.names().isEmpty()) {
       calls.add(() -> events.publishEvent(event));
     }
-    List<String> targets = event.names().stream().map(name -> name + " (a listener)").toList();
+    List<String> targets = event.names().stream().map(Listeners::targetOf).toList();
     targets.forEach(failures::remove);
     for (Runnable call : calls) {
       try {

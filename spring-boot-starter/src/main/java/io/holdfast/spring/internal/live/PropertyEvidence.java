@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.config.core.apply.Facts;
 import io.holdfast.config.core.apply.Findings;
 import io.holdfast.config.core.apply.RecentChanges;
 import io.holdfast.config.core.keys.ConfigSnapshot;
@@ -20,30 +21,46 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What the application has done with each changed property. Thread-safe. */
+/** Gathers the facts about what the application has done with each property. Thread-safe. */
 public final class PropertyEvidence {
 
   private final StorePropertySource source;
   private final Supplier<Sources> sources;
 
   private final Findings findings;
+  private final Listeners listeners;
 
   /** By stored property, the code that may or may not run with an earlier value. */
   private final Map<String, Set<String>> unknown = new HashMap<>();
 
-  private ListedProperties listed = new ListedProperties(List.of(), List.of(), true);
+  private ListedProperties listed = ListedProperties.NONE;
   private Values initial;
+
+  /** The values that are in effect, or about to be published. */
+  private Values present;
+
+  private EffectiveValues effective;
+
+  /** The stored properties whose effective value was another one earlier in this run. */
+  private final Set<String> changed = new HashSet<>();
 
   private final RecentChanges<Boolean> recent = new RecentChanges<>();
 
   /** Deleted properties, which are forgotten once no rollout can ask for them. */
   private final Set<String> deleted = new HashSet<>();
 
-  PropertyEvidence(StorePropertySource source, Supplier<Sources> sources, Findings findings) {
+  PropertyEvidence(
+      StorePropertySource source,
+      Supplier<Sources> sources,
+      Findings findings,
+      Listeners listeners) {
+    this.listeners = listeners;
     this.findings = findings;
     this.source = source;
     this.sources = sources;
     this.initial = source.current();
+    this.present = initial;
+    this.effective = new EffectiveValues(sources.get());
   }
 
   /** Sets the application's own lists, which win over the analysis. */
@@ -53,6 +70,7 @@ public final class PropertyEvidence {
 
   synchronized void startWith(ConfigSnapshot first) {
     initial = source.current();
+    present = initial;
     Stream.of(first, first.stored())
         .flatMap(one -> one.properties().keySet().stream())
         .map(SpringNames::uniform)
@@ -60,11 +78,21 @@ public final class PropertyEvidence {
     sources.get().ignoredIn(first).limit(RecentChanges.MAX).forEach(name -> recent.add(name, true));
   }
 
+  /** The application's own sources are complete now. */
+  synchronized void startupEnded() {
+    effective = new EffectiveValues(sources.get());
+  }
+
   synchronized void changing(Change change) {
+    present = change.after;
+    effective = new EffectiveValues(sources.get());
     for (String name : change.names) {
       findings.forgetReaders(name);
       unknown.remove(name);
       source.lookups.unread.add(SpringNames.uniform(name));
+      if (effective.differ(name, change.before, change.after)) {
+        changed.add(name);
+      }
       recent.remove(name, true);
       if (!change.after.snapshot.isListed(name)) {
         deleted.add(name);
@@ -74,15 +102,14 @@ public final class PropertyEvidence {
     }
     for (Change.Effect effect : change.effects) {
       for (String name : effect.causes()) {
-        compare(name, source.lookups.atStartup(effect.uniform()), change.after);
+        compare(name, source.lookups.atStartup(effect.uniform()));
         if (sources.get().isCached(effect.name(), name, change.after)) {
           compare(
               name,
-              List.of(new StartupRead("a property source that caches " + effect.name(), initial)),
-              change.after);
+              List.of(new StartupRead("a property source that caches " + effect.name(), initial)));
         }
-        if (listed.needsRestart(effect.name()) && initial.differsIn(name, change.after)) {
-          keptBy(name, ListedProperties.READER);
+        if (listed.needsRestart(effect.name())) {
+          keptBy(name, new StartupRead(ListedProperties.READER, initial));
         }
       }
     }
@@ -91,57 +118,68 @@ public final class PropertyEvidence {
   synchronized void add(List<Update> applied) {
     for (Update update : applied) {
       update.read.forEach(source.lookups.unread::remove);
-      update.kept.forEach((name, reads) -> compare(name, reads, update.change.after));
+      update.kept.forEach(this::compare);
     }
   }
 
-  synchronized void compare(String name, List<StartupRead> reads, Values present) {
+  synchronized void compare(String name, List<StartupRead> reads) {
     for (StartupRead read : reads) {
       source.lookups.unread.remove(SpringNames.uniform(name));
-      if (read.values().differsIn(name, present) && !listed.isLive(name)) {
-        if (read.certain()) {
-          keptBy(name, read.title());
-        } else {
-          unknown.computeIfAbsent(name, first -> new TreeSet<>()).add(read.title());
-        }
+      if (listed.isLive(name)) {
+        continue;
+      }
+      if (read.certain()) {
+        keptBy(name, read);
+      } else if (isStale(name, read.values())) {
+        unknown.computeIfAbsent(name, first -> new TreeSet<>()).add(read.title());
       }
     }
   }
 
-  /** The reader stays stale until the next change of the property, which examines it again. */
-  private void keptBy(String name, String reader) {
-    findings.readOnce(name, reader, reader, () -> true);
+  private void keptBy(String name, StartupRead read) {
+    findings.readOnce(name, read.title(), read.title(), () -> isStale(name, read.values()));
+  }
+
+  private synchronized boolean isStale(String name, Values read) {
+    return effective.differ(name, read, present);
   }
 
   synchronized void conclude(ConfigSnapshot offered) {
     if (offered.beneath().isEmpty()) {
       deleted.stream()
           .filter(name -> source.current().valueOf(name).isEmpty())
-          .map(SpringNames::uniform)
-          .forEach(source.lookups.unread::remove);
+          .forEach(
+              name -> {
+                source.lookups.unread.remove(SpringNames.uniform(name));
+                changed.remove(name);
+              });
       deleted.clear();
     }
   }
 
-  synchronized Evidence of(String name) {
-    Optional<Evidence> found = findings.evidenceOf(name);
-    if (found.isPresent()) {
-      return found.get();
+  /** The evidence for a stored or deleted property. */
+  public Evidence of(String name) {
+    return of(name, Optional.empty());
+  }
+
+  private synchronized Evidence of(String name, Optional<String> strongerKey) {
+    Facts facts = new Facts(name, changed.contains(name) || unknown.containsKey(name));
+    strongerKey.ifPresent(facts::overriddenBy);
+    findings.addTo(facts, name);
+    if (listeners.hasFailedOn(name)) {
+      facts.rejectedBy(List.of("a listener"));
     }
     if (Values.isReserved(name)) {
-      return new Evidence(
-          name, State.UNREAD, "it is needed before the store is read, and is ignored there");
+      facts.ignored("it is needed before the store is read, and is ignored there");
+    } else {
+      sources.get().overriding(name, source).ifPresent(facts::overriddenBy);
     }
-    Optional<String> overriding = sources.get().overriding(name, source);
-    if (overriding.isPresent()) {
-      return new Evidence(name, State.OVERRIDDEN, overriding.get());
-    } else if (listed.isLive(name)) {
-      return ListedProperties.applied(name);
-    } else if (unknown.containsKey(name)) {
-      return ListedProperties.unknown(name, unknown.get(name));
+    facts.possiblyKeptBy(unknown.getOrDefault(name, Set.of()));
+    if (!source.lookups.unread.contains(SpringNames.uniform(name))) {
+      facts.used(List.of());
     }
-    boolean unread = source.lookups.unread.contains(SpringNames.uniform(name));
-    return new Evidence(name, unread ? State.UNREAD : State.APPLIED, "");
+    facts.compareWith(() -> isStale(name, initial), () -> effective.repeatsOwnValue(name, present));
+    return facts.decide(listed);
   }
 
   /** The latest changes that were not applied. */
@@ -158,17 +196,15 @@ public final class PropertyEvidence {
    *
    * @param concerned each with the key that overrides it
    */
-  public List<Evidence> ofRollout(Map<String, Optional<String>> concerned, ConfigSnapshot present) {
+  public List<Evidence> ofRollout(Map<String, Optional<String>> concerned, ConfigSnapshot values) {
     List<Evidence> all = new ArrayList<>();
     new TreeMap<>(concerned)
         .forEach(
             (name, key) -> {
-              Evidence evidence =
-                  key.map(stronger -> new Evidence(name, State.OVERRIDDEN, stronger))
-                      .orElseGet(() -> of(name));
+              Evidence evidence = of(name, key);
               if (!ProfileNames.isMarked(name)
-                  && (present.isListed(name)
-                      || present.stored().isListed(name)
+                  && (values.isListed(name)
+                      || values.stored().isListed(name)
                       || evidence.state() != State.UNREAD)) {
                 all.add(evidence);
               }

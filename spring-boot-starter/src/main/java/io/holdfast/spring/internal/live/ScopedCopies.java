@@ -106,10 +106,7 @@ final class ScopedCopies {
       beans
           .updater
           .evidence()
-          .compare(
-              property,
-              List.copyOf(kept.getOrDefault(property, Set.of())),
-              beans.updater.source().current());
+          .compare(property, List.copyOf(kept.getOrDefault(property, Set.of())));
     }
   }
 }

@@ -86,10 +86,11 @@ record Sources(
   Stream<String> ignoredIn(ConfigSnapshot snapshot) {
     return snapshot.listedNames().stream()
         .filter(Values::isReserved)
-        .filter(name -> !isRepeated(name, snapshot.property(name).orElseThrow().value()));
+        .filter(name -> !isRepeated(name, snapshot));
   }
 
-  private boolean isRepeated(String name, String stored) {
+  boolean isRepeated(String name, ConfigSnapshot snapshot) {
+    String stored = snapshot.property(name).orElseThrow().value();
     return environment().getPropertySources().stream()
         .anyMatch(
             source ->

@@ -59,7 +59,7 @@ public final class Updater implements Adapter {
 
     sources = new Sources(List.of(environment), source);
     code = new StartupCode(source.lookups);
-    evidence = new PropertyEvidence(source, () -> sources, findings);
+    evidence = new PropertyEvidence(source, () -> sources, findings, listeners);
   }
 
   public StorePropertySource source() {
@@ -125,6 +125,7 @@ public final class Updater implements Adapter {
                     "{0} is ignored in the store; set it in a file or in the environment",
                     name));
     source.lookups.startupEnded();
+    evidence.startupEnded();
   }
 
   /** A target has an object that was made from these values, perhaps while a change was applied. */

@@ -1,0 +1,30 @@
+package io.holdfast.config.core;
+
+import io.holdfast.config.core.status.Outcome;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.ObjLongConsumer;
+
+/** Combines the outcomes of the parts of an application that follow one store. Thread-safe. */
+final class Outcomes {
+  private final Map<Object, Outcome> byPart = new HashMap<>();
+  private final ObjLongConsumer<Outcome> report;
+  private volatile Outcome combined = Outcome.APPLIED;
+
+  /** {@code report} gets the combined outcome, with the revision before the change. */
+  Outcomes(ObjLongConsumer<Outcome> report) {
+    this.report = report;
+  }
+
+  /** Replaces what a part has made of the change after the given revision. */
+  synchronized void put(Object part, Outcome outcome, long revisionBefore) {
+    byPart.put(part, outcome);
+    byPart.values().removeIf(Outcome.APPLIED::equals);
+    combined = byPart.values().stream().reduce(Outcome::and).orElse(Outcome.APPLIED);
+    report.accept(combined, revisionBefore);
+  }
+
+  Outcome combined() {
+    return combined;
+  }
+}

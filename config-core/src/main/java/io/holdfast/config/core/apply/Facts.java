@@ -1,0 +1,167 @@
+package io.holdfast.config.core.apply;
+
+import io.holdfast.config.core.settings.ConfigSetting;
+import io.holdfast.config.core.settings.ListedProperties;
+import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.rollout.Evidence.State;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+
+/**
+ * What an adapter knows about one property, and the evidence that follows from it. Adapters add
+ * facts in any order; only {@link #decide} ranks them. Not thread-safe.
+ */
+public final class Facts {
+  private final String name;
+  private final boolean changed;
+  private final Set<String> rejecting = new TreeSet<>();
+  private final Set<String> stale = new TreeSet<>();
+  private final Set<String> earlier = new TreeSet<>();
+  private final Set<String> waiting = new TreeSet<>();
+  private final Set<String> possible = new TreeSet<>();
+  private final Set<String> users = new TreeSet<>();
+  private final Set<String> sectionReaders = new TreeSet<>();
+  private Optional<Boolean> sameAsBuild = Optional.empty();
+  private Optional<String> override = Optional.empty();
+  private Optional<String> ignored = Optional.empty();
+  private boolean rejected;
+  private boolean used;
+  private BooleanSupplier differsFromStart = () -> false;
+  private BooleanSupplier repeatsOwnValue = () -> false;
+
+  /**
+   * Begins with a property that nothing has read.
+   *
+   * @param changed whether its effective value was another one earlier in this run
+   */
+  public Facts(String name, boolean changed) {
+    this.name = name;
+    this.changed = changed;
+  }
+
+  /** The build has fixed the property, to the stored value or to another. */
+  public void fixedAtBuildTime(boolean sameValue) {
+    sameAsBuild = Optional.of(sameValue);
+  }
+
+  /** A stronger source or key has the property. The first one that is named counts. */
+  public void overriddenBy(String source) {
+    override = override.or(() -> Optional.of(source));
+  }
+
+  /** The value is not used because it is invalid, for the application as a whole. */
+  public void rejected() {
+    rejected = true;
+  }
+
+  public void rejectedBy(Collection<String> targets) {
+    rejected |= !targets.isEmpty();
+    rejecting.addAll(targets);
+  }
+
+  /** The store cannot set the property. */
+  public void ignored(String reason) {
+    ignored = Optional.of(reason);
+  }
+
+  /** This code is known to run with an earlier value. */
+  void keptBy(Collection<String> readers) {
+    stale.addAll(readers);
+  }
+
+  /** This code has read an earlier value, and was not seen to read it again. */
+  public void readEarlierBy(Collection<String> readers) {
+    earlier.addAll(readers);
+  }
+
+  /** This code will read the property once, and has not run yet. */
+  public void awaitedBy(String reader) {
+    waiting.add(reader + " (not run yet)");
+  }
+
+  /** This code may or may not run with an earlier value. */
+  public void possiblyKeptBy(Collection<String> readers) {
+    possible.addAll(readers);
+  }
+
+  /** This code has read the section around the property at startup. */
+  public void sectionReadBy(Collection<String> readers) {
+    sectionReaders.addAll(readers);
+  }
+
+  /** The present value was looked up, or given to these targets. */
+  public void used(Collection<String> targets) {
+    used = true;
+    users.addAll(targets);
+  }
+
+  /**
+   * Sets two comparisons of effective values, which are made only if they matter.
+   *
+   * @param differsFromStart whether the application has started with another value
+   * @param repeatsOwnValue whether it would have the same value without the store
+   */
+  public void compareWith(BooleanSupplier differsFromStart, BooleanSupplier repeatsOwnValue) {
+    this.differsFromStart = differsFromStart;
+    this.repeatsOwnValue = repeatsOwnValue;
+  }
+
+  /** The worst fact counts: one reader that has the value does not vouch for another. */
+  public Evidence decide(ListedProperties listed) {
+    if (sameAsBuild.isPresent()) {
+      return sameAsBuild.get()
+          ? is(State.APPLIED, "the value of the build stays in effect")
+          : is(State.BUILD_TIME, "");
+    } else if (override.isPresent()) {
+      return is(State.OVERRIDDEN, override.get());
+    } else if (rejected) {
+      return is(State.REJECTED, String.join(", ", rejecting));
+    } else if (ignored.isPresent()) {
+      return unlessRepeated(ignored.get());
+    } else if (listed.needsRestart(name) && differsFromStart.getAsBoolean()) {
+      return is(State.STARTUP, ListedProperties.READER);
+    } else if (listed.isLive(name) && stale.isEmpty()) {
+      return is(State.APPLIED, "listed in " + ConfigSetting.LIVE_PROPERTIES.key());
+    }
+    return ofReaders(listed.needsRestart(name));
+  }
+
+  private Evidence ofReaders(boolean listedForRestart) {
+    Set<String> once = new TreeSet<>(waiting);
+    List.of(stale, earlier).forEach(once::addAll);
+    if (!stale.isEmpty() || (changed && !once.isEmpty())) {
+      return is(State.STARTUP, String.join(", ", once));
+    } else if (!waiting.isEmpty()) {
+      return unlessRepeated(String.join(", ", waiting));
+    } else if (changed && !possible.isEmpty() && !listedForRestart) {
+      return is(
+          State.UNREAD,
+          "it is not known whether %s keeps the previous value; list the property in %s or %s"
+              .formatted(
+                  Collections.min(possible),
+                  ConfigSetting.LIVE_PROPERTIES.key(),
+                  ConfigSetting.RESTART_PROPERTIES.key()));
+    } else if (used) {
+      return is(State.APPLIED, String.join(", ", users));
+    }
+    return changed && !sectionReaders.isEmpty()
+        ? is(State.STARTUP, String.join(", ", sectionReaders))
+        : unlessRepeated("");
+  }
+
+  /** Storing what the application's file already says changes nothing, and is no finding. */
+  private Evidence unlessRepeated(String whyUnread) {
+    return !changed && repeatsOwnValue.getAsBoolean()
+        ? is(State.APPLIED, "the application's own configuration has the same value")
+        : is(State.UNREAD, whyUnread);
+  }
+
+  private Evidence is(State state, String detail) {
+    return new Evidence(name, state, detail);
+  }
+}

@@ -1,0 +1,100 @@
+package io.holdfast.config.core.status;
+
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.rollout.Evidence.State;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The state of every stored property, in the bounded form of an instance report.
+ *
+ * @param others the state of all properties that are not listed; empty if they differ, because some
+ *     did not fit
+ */
+record ReportedStates(Map<Group, List<String>> listed, Optional<State> others) {
+  static final int BYTES_MAX = 8192;
+
+  /** For the field names and punctuation of one group. */
+  private static final int GROUP_BYTES = 48;
+
+  /** What matters most is listed first. */
+  private static final List<State> ORDER =
+      List.of(
+          State.REJECTED,
+          State.STARTUP,
+          State.BUILD_TIME,
+          State.OVERRIDDEN,
+          State.UNREAD,
+          State.APPLIED);
+
+  /** A state, with the source or the code that causes it. */
+  record Group(State state, String by) {}
+
+  /** Lists the exceptions from "applied", or else those from "unread", or else as much as fits. */
+  static ReportedStates of(Collection<Evidence> all) {
+    List<Evidence> sorted =
+        all.stream()
+            .sorted(
+                Comparator.comparing((Evidence one) -> ORDER.indexOf(one.state()))
+                    .thenComparing(Evidence::property))
+            .toList();
+    for (State usual : List.of(State.APPLIED, State.UNREAD)) {
+      ReportedStates states = listing(sorted, Optional.of(usual));
+      if (states.others.isPresent()) {
+        return states;
+      }
+    }
+    return listing(sorted, Optional.empty());
+  }
+
+  private static ReportedStates listing(List<Evidence> sorted, Optional<State> others) {
+    Map<Group, List<String>> listed = new LinkedHashMap<>();
+    long bytes = 0;
+    for (Evidence one : sorted) {
+      String by = one.state() == State.APPLIED ? "" : InstanceReport.shortened(one.detail());
+      if (others.equals(Optional.of(one.state())) && by.isEmpty()) {
+        continue;
+      }
+      Group group = new Group(one.state(), by);
+      bytes += bytes(one.property()) + (listed.containsKey(group) ? 0 : GROUP_BYTES + bytes(by));
+      if (bytes > BYTES_MAX) {
+        return new ReportedStates(listed, Optional.empty());
+      }
+      listed.computeIfAbsent(group, first -> new ArrayList<>()).add(one.property());
+    }
+    return new ReportedStates(listed, others);
+  }
+
+  private static int bytes(String text) {
+    return JsonText.of(text).getBytes(StandardCharsets.UTF_8).length + 1;
+  }
+
+  /** Returns the report's field, for the states at a revision. */
+  Map<String, Object> json(long revision) {
+    List<Object> groups = new ArrayList<>();
+    listed.forEach(
+        (group, names) ->
+            groups.add(
+                JsonText.object(
+                    "state",
+                    group.state.label(),
+                    "by",
+                    group.by.isEmpty() ? null : group.by,
+                    "names",
+                    names)));
+    return JsonText.object(
+        "seen",
+        revision,
+        "listed",
+        groups.isEmpty() ? null : groups,
+        "others",
+        others.map(State::label).orElse(null));
+  }
+}

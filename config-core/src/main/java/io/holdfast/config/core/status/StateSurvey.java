@@ -1,0 +1,111 @@
+package io.holdfast.config.core.status;
+
+import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.rollout.Evidence.State;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Keeps the state of each stored property for the instance report. A property that is applied is
+ * examined again only when it or the outcome changes. Used by the report's thread.
+ */
+final class StateSurvey {
+  private static final System.Logger LOG = Loggers.named("internal.StateSurvey");
+
+  /** Requests read properties one by one; that alone must not cause a report each second. */
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  private static final Duration PAUSE_FOR_EACH_OPEN = Duration.ofMillis(10);
+
+  /** The evidence for the properties that are not applied. */
+  private final Map<String, Evidence> open = new HashMap<>();
+
+  private ConfigSnapshot examined = ConfigSnapshot.EMPTY;
+  private Outcome knownOutcome = Outcome.APPLIED;
+  private List<Evidence> knownRecent = List.of();
+  private Optional<ReportedStates> states = Optional.empty();
+  private long dueNanos = System.nanoTime();
+  private boolean warned;
+
+  /**
+   * Returns the states, or nothing if they are not known.
+   *
+   * @param recent the evidence for the latest changes, with which the states must agree
+   */
+  @SuppressWarnings("ReferenceEquality") // Comparing the contents would take long.
+  Optional<ReportedStates> of(
+      ConfigSnapshot snapshot, Outcome outcome, List<Evidence> recent, EvidenceSource source) {
+    boolean sameOutcome = outcome.equals(knownOutcome);
+    if (snapshot == examined
+        && sameOutcome
+        && recent.equals(knownRecent)
+        && ((states.isPresent() && open.isEmpty()) || dueNanos - System.nanoTime() > 0)) {
+      return states;
+    }
+    boolean all = states.isEmpty() || !sameOutcome;
+    states = Optional.empty();
+    try {
+      Optional<Function<String, Evidence>> examiner = source.ofStored();
+      if (examiner.isEmpty() || outcome.rejected().containsKey(Outcome.UNEXPECTED_FAILURE)) {
+        return states;
+      }
+      examine(snapshot, outcome, all, examiner.get());
+    } catch (RuntimeException | LinkageError failure) {
+      // The application's sources and interceptors run here, and its container may have stopped.
+      LOG.log(
+          warned ? System.Logger.Level.DEBUG : System.Logger.Level.INFO,
+          "this instance reports its properties only as received, because examining them failed"
+              + " with {0}",
+          failure.getClass().getName());
+      warned = true;
+    }
+    examined = snapshot;
+    knownOutcome = outcome;
+    knownRecent = recent;
+    dueNanos =
+        System.nanoTime() + Math.max(PAUSE.toNanos(), PAUSE_FOR_EACH_OPEN.toNanos() * open.size());
+    return states;
+  }
+
+  private void examine(
+      ConfigSnapshot snapshot, Outcome outcome, boolean all, Function<String, Evidence> examiner) {
+    Set<String> stored = snapshot.stored().listedNames();
+    Set<String> names = new HashSet<>(all ? stored : examined.differences(snapshot));
+    names.addAll(examined.stored().differences(snapshot.stored()));
+    names.addAll(open.keySet());
+    names.retainAll(stored);
+    open.clear();
+    for (String name : names) {
+      Evidence evidence = evidenceOf(name, snapshot, outcome, examiner);
+      if (evidence.state() != State.APPLIED) {
+        open.put(name, evidence);
+      }
+    }
+    states =
+        Optional.of(
+            ReportedStates.of(
+                stored.stream()
+                    .map(name -> open.getOrDefault(name, new Evidence(name, State.APPLIED, "")))
+                    .toList()));
+  }
+
+  /** In two cases, the value that the application gets is not the one in the store. */
+  private static Evidence evidenceOf(
+      String name, ConfigSnapshot snapshot, Outcome outcome, Function<String, Evidence> examiner) {
+    if (snapshot.differsIn(name, snapshot.stored())) {
+      return new Evidence(name, State.OVERRIDDEN, "a rollout");
+    }
+    String key = snapshot.property(name).orElseThrow().key();
+    return outcome.rejected().containsKey(key)
+        ? new Evidence(name, State.REJECTED, key)
+        : examiner.apply(name);
+  }
+}

@@ -1,0 +1,49 @@
+package io.holdfast.driver.admin;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What the running instances of an application have done with its properties, under one list of
+ * profiles.
+ *
+ * @param permitted false if the user may read none of the instance reports
+ * @param invalid the number of keys among the reports that are not reports
+ * @param properties the states of each property that has any, by its name
+ */
+public record InstanceStates(
+    boolean permitted, int invalid, List<Instance> instances, Map<String, List<State>> properties) {
+
+  /**
+   * An instance with exactly these profiles.
+   *
+   * @param startFallback the properties for which it has started with the last good values
+   */
+  public record Instance(String name, List<String> startFallback) {
+    /** Copies the list. */
+    public Instance {
+      startFallback = List.copyOf(startFallback);
+    }
+  }
+
+  /**
+   * The state of a property on some instances.
+   *
+   * @param state {@code applied}, {@code startup}, {@code build-time}, {@code overridden}, {@code
+   *     rejected}, {@code unread}, {@code pending} or {@code received}
+   * @param detail the source or the code that causes the state, or the reason; may be empty
+   * @param instances their names
+   */
+  public record State(String state, String detail, List<String> instances) {
+    /** Copies the list. */
+    public State {
+      instances = List.copyOf(instances);
+    }
+  }
+
+  /** Copies the collections. */
+  public InstanceStates {
+    instances = List.copyOf(instances);
+    properties = Map.copyOf(properties);
+  }
+}

@@ -1,0 +1,44 @@
+package io.holdfast.driver.internal.wire;
+
+import io.holdfast.api.holdfastpb.InstanceSet;
+import io.holdfast.api.holdfastpb.InstancesResponse;
+import io.holdfast.api.holdfastpb.PropertyState;
+import io.holdfast.api.holdfastpb.RunningInstance;
+import io.holdfast.driver.admin.InstanceStates;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Decodes the states of running instances. */
+public final class InstanceMessages {
+  private InstanceMessages() {}
+
+  /** Keeps the instances that are selected. Equal sets of them share one list of names. */
+  public static InstanceStates states(InstancesResponse response) {
+    List<List<String>> sets =
+        response.getSetsList().stream().map(set -> names(set, response)).toList();
+    Map<String, List<InstanceStates.State>> properties =
+        response.getStatesList().stream()
+            .collect(
+                Collectors.groupingBy(
+                    PropertyState::getProperty,
+                    Collectors.mapping(
+                        one ->
+                            new InstanceStates.State(
+                                one.getState(), one.getDetail(), sets.get(one.getSet())),
+                        Collectors.toUnmodifiableList())));
+    return new InstanceStates(
+        response.getPermitted(),
+        response.getInvalid(),
+        response.getInstancesList().stream()
+            .filter(RunningInstance::getSelected)
+            .map(one -> new InstanceStates.Instance(one.getName(), one.getStartFallbackList()))
+            .toList(),
+        properties);
+  }
+
+  private static List<String> names(InstanceSet set, InstancesResponse response) {
+    return List.copyOf(
+        set.getInstancesList().stream().map(at -> response.getInstances(at).getName()).toList());
+  }
+}

@@ -1,0 +1,162 @@
+package io.holdfast.springtests;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.InstanceStates;
+import io.holdfast.harness.StateScenario;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.core.env.StandardEnvironment;
+
+/** What the server says about each property agrees with what a Spring application gets. */
+@Tag("process")
+class PropertyStatesIT extends WithStore implements StateScenario.Application {
+  @TempDir Path folder;
+  private int starts;
+
+  static class Sizes {
+    @Value("${field.size:0}")
+    int field;
+
+    final int fixed;
+
+    Sizes(@Value("${fixed.size:0}") int fixed) {
+      this.fixed = fixed;
+    }
+  }
+
+  @ConfigurationProperties("gate")
+  record Gate(int port, String id, List<String> hosts, Map<String, String> rules) {}
+
+  @EnableConfigurationProperties(Gate.class)
+  static class WithGate {}
+
+  @Test
+  void afterEachStepTheServerSaysWhatTheCodeGets() {
+    new StateScenario(this).run();
+  }
+
+  @Test
+  void importingTheUnchangedFileLeavesNoFinding() {
+    String[] file = {
+      "gate.port=1",
+      "gate.id=${random.uuid}",
+      "gate.hosts[0]=a",
+      "gate.hosts[1]=b",
+      "gate.rules[/login]=open",
+      "gate.rules[/**]=closed",
+      "nobody.reads=1"
+    };
+    start(List.of(file), Map.of(), WithGate.class);
+
+    change("gate.hosts[0]=a");
+    assertEquals(Set.of("gate.hosts[0]"), config().restartRequired(), "the list is shorter");
+    // A key's slashes would become dots.
+    change("application.properties=" + String.join("\n", file), "gate.hosts[0]");
+    assertEquals(Set.of(), config().restartRequired());
+    await(
+        () ->
+            states().values().stream().filter(one -> one.state().equals("applied")).count()
+                >= file.length);
+    assertEquals(
+        List.of(),
+        states().values().stream().filter(one -> !one.state().equals("applied")).toList());
+
+    change("gate.port=2");
+    assertEquals(Set.of("gate.port"), config().restartRequired());
+    change("gate.port", "application.properties");
+    assertEquals(Set.of(), config().restartRequired());
+  }
+
+  private void start(List<String> lines, Map<String, String> variables, Class<?> bean) {
+    Path file = folder.resolve("application.properties");
+    try {
+      Files.write(file, lines);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+    settings.put("spring.config.additional-location", file.toUri().toString());
+    settings.put("spring.profiles.active", "prod");
+    settings.put("holdfast.config.report", "true");
+    settings.put("holdfast.config.instance", "start-" + ++starts);
+    Map<String, Object> environment = new HashMap<>();
+    variables.forEach(
+        (property, value) ->
+            environment.put(property.replace('.', '_').toUpperCase(Locale.ROOT), value));
+    start(
+        application ->
+            application.environment(
+                new StandardEnvironment() {
+                  @Override
+                  public Map<String, Object> getSystemEnvironment() {
+                    return environment;
+                  }
+                }),
+        bean);
+  }
+
+  @Override
+  public void restart(Map<String, String> file, Map<String, String> variables) {
+    if (context != null) {
+      context.close();
+    }
+    start(file.entrySet().stream().map(Object::toString).toList(), variables, Sizes.class);
+  }
+
+  @Override
+  public void write(String layer, Map<String, Optional<String>> values) {
+    change(
+        values.entrySet().stream()
+            .map(
+                one ->
+                    "config/%s%s/%s%s"
+                        .formatted(
+                            name, layer, one.getKey(), one.getValue().map("="::concat).orElse("")))
+            .toArray(String[]::new));
+  }
+
+  @Override
+  public Map<String, String> values() {
+    return Map.of(
+        StateScenario.FIELD,
+        Integer.toString(bean(Sizes.class).field),
+        StateScenario.FIXED,
+        Integer.toString(bean(Sizes.class).fixed),
+        StateScenario.LOOKUP,
+        context.getEnvironment().getProperty(StateScenario.LOOKUP, "0"));
+  }
+
+  @Override
+  public Map<String, StateScenario.Said> states() {
+    InstanceStates found =
+        Administration.of(STORE).schemas().instanceStates("config/", name, List.of("prod"), "");
+    Map<String, StateScenario.Said> states = new HashMap<>();
+    if (found.instances().stream()
+        .map(InstanceStates.Instance::name)
+        .toList()
+        .equals(List.of("start-" + starts))) {
+      found
+          .properties()
+          .forEach(
+              (property, all) ->
+                  states.put(
+                      property, new StateScenario.Said(all.get(0).state(), all.get(0).detail())));
+    }
+    return states;
+  }
+}

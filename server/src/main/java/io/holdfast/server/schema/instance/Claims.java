@@ -1,0 +1,113 @@
+package io.holdfast.server.schema.instance;
+
+import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.rollout.Evidence.State;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.schema.application.PropertyTable;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What an instance says about its properties, and the state of each that follows from it.
+ *
+ * @param others the state of each stored property that is not listed; empty if that is not known
+ * @param hasStates false for a library of an earlier release, and for an instance that is starting
+ */
+public record Claims(
+    Map<String, Evidence> listed,
+    Optional<State> others,
+    boolean hasStates,
+    List<Rejection> rejected,
+    List<String> restartRequired) {
+  private static final int ENTRY_BYTES = 150;
+  private static final Verdict PENDING = new Verdict("pending", "");
+  private static final Verdict RECEIVED = new Verdict("received", "");
+
+  /** A part of the application that has kept its values, with the reason. */
+  public record Rejection(String target, String reason) {}
+
+  /** The state of one property on one instance. */
+  public record Verdict(String state, String detail) {}
+
+  /** How far the instance is with the value that the caller sees. */
+  enum Delivery {
+    PENDING,
+    RECEIVED,
+    /** The instance may have another value, from a layer that the caller cannot read. */
+    UNCERTAIN
+  }
+
+  /** Empty for a property that no key sets, unless its deletion has not taken effect. */
+  Optional<Verdict> stateOf(String name, Optional<PropertyTable.Source> source, Delivery delivery) {
+    if (source.isPresent() && hasStates && delivery == Delivery.PENDING) {
+      return Optional.of(PENDING);
+    }
+    Optional<Evidence> said = Optional.ofNullable(listed.get(name));
+    Optional<State> state = said.map(Evidence::state);
+    String detail = said.map(Evidence::detail).orElse("");
+    // Earlier releases name a mapping's property only in the reason, and a document by its key.
+    if (state.equals(Optional.of(State.REJECTED)) || !hasStates || source.isEmpty()) {
+      Optional<String> reason = reasonFor(name, source);
+      if (reason.isPresent()) {
+        return Optional.of(new Verdict(State.REJECTED.label(), reason.get()));
+      }
+    }
+    if (restartRequired.contains(name) && (said.isEmpty() || !hasStates)) {
+      return Optional.of(new Verdict(State.STARTUP.label(), detail));
+    } else if (source.isEmpty()) {
+      return state.filter(State.STARTUP::equals).map(one -> new Verdict(one.label(), detail));
+    } else if (delivery == Delivery.PENDING) {
+      return Optional.of(PENDING);
+    }
+    return Optional.of(
+        state
+            .or(() -> others)
+            .filter(one -> one != State.APPLIED || delivery == Delivery.RECEIVED)
+            .map(one -> new Verdict(one.label(), one == State.APPLIED ? "" : detail))
+            .orElse(RECEIVED));
+  }
+
+  private Optional<String> reasonFor(String name, Optional<PropertyTable.Source> source) {
+    List<String> words =
+        Stream.concat(Stream.of(name), source.map(PropertyTable.Source::key).stream()).toList();
+    return rejected.stream()
+        .filter(
+            one ->
+                words.stream()
+                    .anyMatch(word -> mentions(one.target, word) || mentions(one.reason, word)))
+        .map(Rejection::reason)
+        .findFirst();
+  }
+
+  /** Whether a text has a name, and not only a longer one. A sentence may end after it. */
+  private static boolean mentions(String text, String name) {
+    WorkMeter.spend(text.length());
+    for (int at = text.indexOf(name);
+        at >= 0 && at < text.length();
+        at = text.indexOf(name, at + 1)) {
+      WorkMeter.spend(name.length());
+      int end = at + name.length();
+      boolean continues =
+          isInName(text, end) || (text.startsWith(".", end) && isInName(text, end + 1));
+      if (!continues && !isInName(text, at - 1) && !text.startsWith(".", at - 1)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isInName(String text, int index) {
+    return index >= 0
+        && index < text.length()
+        && (Character.isLetterOrDigit(text.charAt(index)) || "_-".indexOf(text.charAt(index)) >= 0);
+  }
+
+  /** An estimate of the memory that the listed properties take. */
+  long listedBytes() {
+    return listed.values().stream()
+        .mapToLong(one -> ENTRY_BYTES + 2L * (one.property().length() + one.detail().length()))
+        .sum();
+  }
+}

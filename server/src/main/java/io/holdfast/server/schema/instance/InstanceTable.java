@@ -1,0 +1,241 @@
+package io.holdfast.server.schema.instance;
+
+import io.holdfast.formats.rollout.Evidence;
+import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.schema.Viewer;
+import io.holdfast.server.schema.application.PropertyTable;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The instances whose reports one caller may read, and the state of each property on them.
+ *
+ * @param permitted whether the caller may read any report
+ * @param invalid the number of keys that are not reports
+ * @param sets indexes into {@code instances}, each set once
+ */
+public record InstanceTable(
+    boolean permitted,
+    List<Instance> instances,
+    int invalid,
+    List<PropertyState> states,
+    List<BitSet> sets) {
+  private static final int OVERRIDDEN_MAX = 20;
+
+  /** An item is also held as a gRPC message, and as JSON. */
+  private static final long COPIES = 3;
+
+  private static final long ITEM_BYTES = 200;
+
+  /** One instance; {@code instances.proto} describes the fields. */
+  public record Instance(
+      String application,
+      String name,
+      long revision,
+      String since,
+      List<String> layers,
+      String state,
+      List<Claims.Rejection> rejected,
+      List<String> restartRequired,
+      List<String> startFallback,
+      List<String> overridden,
+      boolean selected) {}
+
+  /** The state of a property on one of the sets of instances. */
+  public record PropertyState(String property, Claims.Verdict verdict, int set) {}
+
+  /**
+   * Reads the reports of one application, or of all.
+   *
+   * @param properties those whose states are wanted, on the instances that read their layers
+   */
+  public static InstanceTable of(
+      StoreView store,
+      Viewer viewer,
+      Optional<String> application,
+      Optional<PropertyTable> properties) {
+    List<KeyRange> readable =
+        viewer.readableParts(
+            KeyRange.prefix(application.map(ReportKey::prefixOf).orElse(ReportKey.PREFIX)));
+    Builder builder = new Builder(store, viewer, properties);
+    List<Key> keys = new ArrayList<>();
+    for (KeyRange part : readable) {
+      store.forEach(
+          part,
+          false,
+          pair -> {
+            WorkMeter.hold(ITEM_BYTES + pair.key().length);
+            keys.add(Key.of(pair.key()));
+          });
+    }
+    keys.forEach(key -> read(store, key).ifPresent(builder::add));
+    return builder.build(!readable.isEmpty(), keys.size());
+  }
+
+  /** One at a time, because the reports of a large fleet need not fit in memory together. */
+  private static Optional<Report> read(StoreView store, Key key) {
+    return WorkMeter.part(
+        () -> {
+          List<Report> found = new ArrayList<>(1);
+          store.forEach(KeyRange.single(key), true, pair -> Report.of(pair).ifPresent(found::add));
+          return found.stream().findFirst();
+        });
+  }
+
+  /**
+   * Instances that are alike, and are judged together.
+   *
+   * @param confirmed the last revision of a stored value that they have
+   */
+  private record Cohort(Claims claims, long confirmed, boolean plausible) {}
+
+  private static final class Builder {
+    private final StoreView store;
+    private final Viewer viewer;
+    private final Optional<PropertyTable> table;
+    private final NavigableSet<Long> revisions = new TreeSet<>(List.of(0L));
+    private final Map<String, LayerChanges> changes = new HashMap<>();
+    private final List<Instance> instances = new ArrayList<>();
+    private final Map<Cohort, BitSet> cohorts = new LinkedHashMap<>();
+
+    Builder(StoreView store, Viewer viewer, Optional<PropertyTable> table) {
+      this.store = store;
+      this.viewer = viewer;
+      this.table = table;
+      rows().forEach(row -> row.source().ifPresent(one -> revisions.add(one.modRevision())));
+    }
+
+    private Stream<PropertyTable.Row> rows() {
+      return table.stream().flatMap(one -> one.rows().stream());
+    }
+
+    private Stream<LayerChanges> readableLayers(Report report) {
+      return report.layers().stream()
+          .filter(this::mayRead)
+          .map(layer -> changes.computeIfAbsent(layer, first -> new LayerChanges(store, layer)));
+    }
+
+    private boolean mayRead(String layer) {
+      return layer.endsWith("/") && viewer.mayRead(KeyRange.prefix(layer));
+    }
+
+    void add(Report report) {
+      Claims claims = report.claims();
+      boolean selected = table.filter(one -> one.layers().equals(report.layers())).isPresent();
+      if (selected) {
+        boolean lost =
+            readableLayers(report).anyMatch(one -> one.mayHaveLostPropertiesSince(report.seen()));
+        long confirmed = lost ? 0 : revisions.floor(Math.max(0, report.seen()));
+        cohorts
+            .computeIfAbsent(
+                new Cohort(claims, confirmed, report.plausible()),
+                first -> {
+                  WorkMeter.hold(ITEM_BYTES + claims.listedBytes() + instances.size() / Byte.SIZE);
+                  return new BitSet();
+                })
+            .set(instances.size());
+      }
+      Instance instance =
+          new Instance(
+              report.application(),
+              report.name(),
+              report.revision(),
+              report.since(),
+              report.layers(),
+              stateOf(report),
+              claims.rejected(),
+              claims.restartRequired(),
+              report.startFallback(),
+              claims.listed().values().stream()
+                  .filter(one -> one.state() == Evidence.State.OVERRIDDEN)
+                  .map(Evidence::property)
+                  .sorted()
+                  .limit(OVERRIDDEN_MAX)
+                  .toList(),
+              selected);
+      WorkMeter.hold(COPIES * instance.toString().length());
+      instances.add(instance);
+    }
+
+    private String stateOf(Report report) {
+      if (!report.startFallback().isEmpty()) {
+        return "last-good-start";
+      } else if (!report.claims().rejected().isEmpty()) {
+        return "rejected";
+      } else if (!report.claims().restartRequired().isEmpty()) {
+        return "restart-required";
+      } else if (readableLayers(report).anyMatch(one -> one.changedSince(report.revision()))) {
+        return "behind";
+      }
+      return report.plausible() && report.layers().stream().allMatch(this::mayRead)
+          ? "current"
+          : "unknown";
+    }
+
+    InstanceTable build(boolean permitted, int keys) {
+      Map<String, Optional<PropertyTable.Source>> sources = new TreeMap<>();
+      // A deleted property has no row, but may still be in use.
+      cohorts.keySet().stream()
+          .flatMap(one -> one.claims.restartRequired().stream())
+          .forEach(name -> sources.put(name, Optional.empty()));
+      rows().forEach(row -> sources.put(row.name(), row.source()));
+      Map<BitSet, Integer> sets = new LinkedHashMap<>();
+      List<PropertyState> states = new ArrayList<>();
+      sources.forEach(
+          (name, source) ->
+              verdicts(name, source)
+                  .forEach(
+                      (verdict, set) -> {
+                        WorkMeter.hold(
+                            ITEM_BYTES + COPIES * (name.length() + verdict.detail().length()));
+                        if (sets.putIfAbsent(set, sets.size()) == null) {
+                          WorkMeter.hold(COPIES * Long.BYTES * set.cardinality());
+                        }
+                        states.add(new PropertyState(name, verdict, sets.get(set)));
+                      }));
+      return new InstanceTable(
+          permitted, instances, keys - instances.size(), states, List.copyOf(sets.keySet()));
+    }
+
+    private Map<Claims.Verdict, BitSet> verdicts(
+        String name, Optional<PropertyTable.Source> source) {
+      boolean mayBeHidden = source.filter(this::hasUnreadableLayerAbove).isPresent();
+      long revision = source.map(PropertyTable.Source::modRevision).orElse(0L);
+      Map<Claims.Verdict, BitSet> verdicts = new LinkedHashMap<>();
+      cohorts.forEach(
+          (cohort, members) -> {
+            WorkMeter.spend(ITEM_BYTES + members.length() / Long.SIZE);
+            Claims.Delivery known =
+                mayBeHidden || !cohort.plausible
+                    ? Claims.Delivery.UNCERTAIN
+                    : Claims.Delivery.RECEIVED;
+            cohort
+                .claims
+                .stateOf(
+                    name, source, revision > cohort.confirmed ? Claims.Delivery.PENDING : known)
+                .ifPresent(one -> verdicts.computeIfAbsent(one, first -> new BitSet()).or(members));
+          });
+      return verdicts;
+    }
+
+    private boolean hasUnreadableLayerAbove(PropertyTable.Source source) {
+      PropertyTable shown = table.orElseThrow();
+      return shown.layers().stream()
+          .takeWhile(layer -> !layer.equals(source.layer()))
+          .anyMatch(shown.unreadableLayers()::contains);
+    }
+  }
+}
