@@ -1,14 +1,13 @@
 package io.holdfast.runtimes;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.regex.Pattern;
-import io.holdfast.driver.rollout.KeyChange;
-import io.holdfast.driver.admin.Plan;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Schemas;
+import io.holdfast.driver.rollout.KeyChange;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.io.StringReader;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
