@@ -45,12 +45,7 @@ public final class MemberHttpClient {
    * @throws CommandFailure saying why there is no such page for this user
    */
   public JsonObject get(String path) {
-    return get(path, false);
-  }
-
-  /** The same; with {@code masks}, a member of this release says which values are secrets. */
-  public JsonObject get(String path, boolean masks) {
-    return ask(one -> page(one, request(one, path).header("Holdfast-Masks", "" + masks).GET()));
+    return ask(one -> page(one, request(one, path).header("Holdfast-Masks", "true").GET()));
   }
 
   /** The same for a call of the JSON gateway, which may then reach more than one member. */

@@ -9,6 +9,7 @@ import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.formats.schema.SchemaKey.Kind;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -20,7 +21,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** {@code holdfast schema secrets} for one application. Each declaration is an empty key. */
-record DeclaredSecrets(String target, SchemaKey.Kind kind) {
+record DeclaredSecrets(String target, boolean ordinary) {
   /** Adds or removes the names, if there are any, and prints all that are declared afterwards. */
   int run(StoreOptions store, List<String> names, boolean remove) {
     if (remove && names.isEmpty()) {
@@ -49,36 +50,28 @@ record DeclaredSecrets(String target, SchemaKey.Kind kind) {
                       all.stream()
                           .map(name -> TerminalText.line(name) + "\n")
                           .collect(Collectors.joining()),
-                      JsonText.object("target", target, isSecret() ? "secrets" : "ordinary", all),
+                      JsonText.object("target", target, ordinary ? "ordinary" : "secrets", all),
                       Optional.empty()));
               return 0;
             });
   }
 
-  private boolean isSecret() {
-    return kind == SchemaKey.Kind.SECRET;
-  }
-
   private void change(Connection connection, List<String> names, boolean remove) {
     List<String> present = remove ? declared(connection) : List.of();
+    String what = ordinary ? "ordinary in " : "a secret of ";
     List<Operation> writes = new ArrayList<>();
     for (String name : new TreeSet<>(names)) {
       if (remove && !present.contains(name)) {
         throw new CommandFailure(
             ExitCodes.FAILED,
-            TerminalText.line(
-                name
-                    + " is not declared "
-                    + (isSecret() ? "a secret of " : "ordinary in ")
-                    + target),
+            TerminalText.line(name + " is not declared " + what + target),
             "Run the command without names to list those that are.");
       }
       writes.add(
           remove ? DeleteRequest.of(KeyRange.single(keyOf(name))) : PutRequest.of(keyOf(name), ""));
-      if (!remove && !isSecret()) {
-        writes.add(
-            DeleteRequest.of(
-                KeyRange.single(new SchemaKey(target, SchemaKey.Kind.SECRET, name).key())));
+      if (ordinary && !remove) {
+        String secret = new SchemaKey(target, Kind.SECRET, name).key();
+        writes.add(DeleteRequest.of(KeyRange.single(secret)));
       }
     }
     connection.txn(new TxnRequest(List.of(), writes, List.of()));
@@ -90,12 +83,12 @@ record DeclaredSecrets(String target, SchemaKey.Kind kind) {
         .keyValues()
         .stream()
         .flatMap(pair -> SchemaKey.parse(pair.key().asUtf8()).stream())
-        .filter(key -> key.kind() == kind)
+        .filter(key -> key.key().equals(keyOf(key.id())))
         .map(SchemaKey::id)
         .toList();
   }
 
   private String keyOf(String name) {
-    return new SchemaKey(target, kind, name).key();
+    return new SchemaKey(target, ordinary ? Kind.ORDINARY : Kind.SECRET, name).key();
   }
 }

@@ -10,7 +10,6 @@ import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
-import io.holdfast.formats.schema.SchemaKey.Kind;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
@@ -310,8 +309,7 @@ public final class SchemaCommand extends Group {
           boolean remove,
       @Option(names = "--ordinary", description = "Exactly these names are not those of secrets.")
           boolean ordinary) {
-    return new DeclaredSecrets(
-            ProfileLayers.asFolder(prefix), ordinary ? Kind.ORDINARY : Kind.SECRET)
+    return new DeclaredSecrets(ProfileLayers.asFolder(prefix), ordinary)
         .run(store, names == null ? List.of() : names, remove);
   }
 

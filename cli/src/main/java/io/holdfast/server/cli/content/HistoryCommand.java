@@ -79,7 +79,7 @@ public final class HistoryCommand implements Callable<Integer> {
     String next =
         "/api/v1/history/" + URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
     while (next != null) {
-      JsonObject page = pages.get(next, form == Form.simple && !reveal);
+      JsonObject page = pages.get(next);
       page.getJsonArray("versions").forEach(version -> versions.add((JsonObject) version));
       next = page.getString("next");
     }
@@ -122,7 +122,8 @@ public final class HistoryCommand implements Callable<Integer> {
       Optional<Bytes> before = value(previous);
       Optional<Bytes> after = value(version);
       boolean masked =
-          version.getBoolean("secret", secret) || previous.getBoolean("secret", secret);
+          !reveal
+              && (version.getBoolean("secret", secret) || previous.getBoolean("secret", secret));
       anyMasked |= masked;
       Output.print(
           title(version)

@@ -124,7 +124,7 @@ public class ExportResource {
           MaskedExport masks = new MaskedExport(exchange, stored);
           return style == Style.APPLICATION
               ? masks.file(prefixes.get(0), syntax, write(stored))
-              : write(masks.values());
+              : MaskedExport.withReadableMasks(write(masks.values()));
         };
     return follow(Optional.ofNullable(dialect))
         .thenCompose(ready -> reader.read())

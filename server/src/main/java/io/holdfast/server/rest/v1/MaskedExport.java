@@ -32,6 +32,11 @@ record MaskedExport(Exchange exchange, SortedMap<Octets, StoredValue> stored) {
     return masked;
   }
 
+  /** A properties file escapes the characters of the mask. */
+  static String withReadableMasks(String file) {
+    return file.replace("\\u2022".repeat(Secrecy.MASK.length()), Secrecy.MASK);
+  }
+
   /**
    * For an application's file, which is a document itself. It is masked as a whole if a value is
    * masked for a reason that the file does not show, such as encryption or the name of a document.

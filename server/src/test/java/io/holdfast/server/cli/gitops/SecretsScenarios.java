@@ -318,6 +318,20 @@ public abstract class SecretsScenarios extends GitOpsFixture {
             .toList());
   }
 
+  @Test
+  void declarationsUnderAnotherRootMaskAndAreRecorded() throws Exception {
+    prefix = "settings/";
+    admin("config record-history settings/").exits(0);
+    admin("config record-history holdfast/schemas/settings/").exits(0);
+    put("shop/pin", "hunter");
+    declare("shop/ pin").exits(0);
+
+    assertEquals("(masked)", page("keys?values=true&prefix=settings/"));
+    assertTrue(
+        get("export?masked=true&format=properties&prefix=settings/shop/").contains("pin=••••••••"));
+    admin("config history shop --prefix=settings/").exits(0).says("pin is declared secret");
+  }
+
   /** What an editor shows of a value. */
   private static String typed(String key, String value, String user) throws Exception {
     JsonObject entry = JsonObject.of("key", key, "value", value);
