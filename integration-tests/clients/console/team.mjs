@@ -68,11 +68,11 @@ async function compareWithCommand(name, ...options) {
     return {roles, permissions, layers: await stored('config/')};
   };
   const before = await state();
-  for (const [option, framework, start] of [['spring', 'spring', 'spring.config.activate.on-profile='], ['smallrye', 'microprofile', '%prod.holdfast.config.url=']]) {
+  for (const [framework, start] of [['spring', 'spring.config.activate.on-profile='], ['microprofile', '%prod.holdfast.config.url=']]) {
     const {stdout, stderr} = await promisify(execFile)(process.argv.at(-1), [
       'application', 'create', name, ...options, '--no-encryption', `--framework=${framework}`,
       `--endpoints=${process.argv[2]}`, `--user=root:${PASSWORD}`, '--dial-timeout=60s', '--command-timeout=60s']);
-    await page.getByLabel('Framework').selectOption(option);
+    await page.getByLabel('Framework').selectOption(framework);
     await see(start, main);
     assert.equal(await page.getByRole('region', {name: 'Settings, in application.properties'}).innerText(), stdout.trim());
     assert.deepEqual(before.roles.filter(role => !stderr.includes(role)), []);
@@ -345,6 +345,7 @@ await play({
     for (const {name, draftId} of (await get('rollouts')).rollouts) {
       await send('DELETE', `/api/v1/rollouts/${name}@${draftId}`);
     }
-    await Promise.all(['config', 'retail'].map(clear));
+    await Promise.all(['config', 'retail', 'holdfast/applications'].map(clear));
+    await call('holdfast/encryption/change', {unmarked: ['payments', 'warehouse'].flatMap(name => ['/', ','].map(end => btoa(`config/${name}${end}`)))});
   },
 });

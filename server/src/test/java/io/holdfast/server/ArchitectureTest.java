@@ -54,6 +54,7 @@ class ArchitectureTest {
               rooms(
                   "schema.api",
                   "rollout.api",
+                  "application",
                   "tenant",
                   "audit",
                   "backup",
@@ -177,6 +178,7 @@ class ArchitectureTest {
               ROOT + "apply.codec..",
               ROOT + "input..",
               ROOT + "cli.access..",
+              ROOT + "cli.application..",
               ROOT + "cli.audit..",
               ROOT + "cli.bench..",
               ROOT + "cli.snapshot..")

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The two ways in which an administration asks whichever member answers. */
-record AdministrativeCalls(
-    Caller caller, Requests requests, BlockingCalls waiting, CallKind reads) {
+record AdministrativeCalls(Caller caller, Requests requests, BlockingCalls waiting, CallKind reads)
+    implements ProtocolCalls {
   AdministrativeCalls(Caller caller, Requests requests, BlockingCalls waiting) {
     this(caller, requests, waiting, CallKind.REPEATABLE);
   }
@@ -27,7 +27,8 @@ record AdministrativeCalls(
    *
    * @param name what observers call it, such as {@code members.list}
    */
-  <Q, A> A read(String name, MethodDescriptor<Q, A> method, Q request) {
+  @Override
+  public <Q, A> A read(String name, MethodDescriptor<Q, A> method, Q request) {
     return readInParts(name, method, List.of(request));
   }
 
@@ -42,7 +43,8 @@ record AdministrativeCalls(
    *
    * @param name what observers call it, such as {@code members.add}
    */
-  <Q, A> A change(String name, MethodDescriptor<Q, A> method, Q request) {
+  @Override
+  public <Q, A> A change(String name, MethodDescriptor<Q, A> method, Q request) {
     return ask(name, method, List.of(request), CallKind.ONCE);
   }
 

@@ -214,6 +214,9 @@ public final class StoreConnection implements Connection {
     if (type == StoreProgress.class) {
       return type.cast((StoreProgress) () -> caller.policy().showsProgress(System.nanoTime()));
     }
+    if (type == ProtocolCalls.class) {
+      return type.cast(new AdministrativeCalls(caller, requests, waiting).withSlowReads());
+    }
     if (type == StartCalls.class) {
       return type.cast(
           new StoreStarts(

@@ -92,6 +92,19 @@ class ConsoleIT {
     visit("team", Flavor.launcher().toString());
   }
 
+  /** A deletion compacts the store, so this visit has one of its own. */
+  @Test
+  void theConsoleAndTheCommandLineLeaveEqualStores(@TempDir Path folder) {
+    try (Cluster single =
+        new Cluster.Plan(Flavor.HOLDFAST, 1, folder)
+            .flags("--encryption-key-file=" + directory.resolve("key"))
+            .start()) {
+      single.awaitLeader(PATIENCE);
+      browser.visit(
+          "http://" + address(single.member(0)), "operations", Flavor.launcher().toString());
+    }
+  }
+
   @Test
   void keysAreEditedImportedPromotedAndRestored() {
     visit("keys");

@@ -12,10 +12,12 @@ import io.holdfast.server.member.duty.Protection;
 import io.holdfast.server.member.duty.SecureBootstrap;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.reserved.UnmaskedKeys;
+import io.holdfast.server.service.EncryptionService;
 import io.holdfast.server.service.Requester;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +59,9 @@ public final class EncryptionFeature implements GrpcFeature {
   public void install(FeatureContext context) {
     EncryptionUseCases encryption = new EncryptionUseCases(context);
     context.add(EncryptionUseCases.class, encryption);
+    ApplicationEncryption ofApplications = new ApplicationEncryption(context.member(), encryption);
+    context.add(EncryptionService.class, ofApplications);
+    context.add(ApplicationDeletion.Part.class, ofApplications);
     context.add(BindableService.class, new EncryptionGrpcService(encryption));
     context.add(MetricSource.class, families -> addTo(families, Protection.of(context.member())));
     if (BootstrapOptions.of(context.member().config()).encryption()) {

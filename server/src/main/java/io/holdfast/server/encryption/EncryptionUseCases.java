@@ -104,6 +104,13 @@ public final class EncryptionUseCases {
     return changes.make(caller, new Command.OrderedRewrite(versions));
   }
 
+  /** Fails unless all members can encrypt an application with this member's first key. */
+  CompletionStage<Void> checkMembers() {
+    return firstKey()
+        .thenCompose(keyId -> changes.commands().require(Feature.SECRETS).thenApply(all -> keyId))
+        .thenCompose(this::knownToAll);
+  }
+
   private CompletionStage<Response<Void>> checkAndChange(
       Caller caller, List<Key> marked, List<Key> unmarked) {
     try {

@@ -6,6 +6,7 @@ import io.holdfast.server.grpc.GrpcFeature;
 import io.holdfast.server.grpc.Rpc;
 import io.holdfast.server.grpc.Rpc.Trait;
 import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.Notice;
 import java.util.List;
 
@@ -13,6 +14,7 @@ import java.util.List;
 public final class HistoryFeature implements GrpcFeature {
   @Override
   public void install(FeatureContext context) {
+    context.add(ApplicationDeletion.Part.class, new HistoryDeletion(context));
     context.add(BindableService.class, new HistoryGrpcService(context));
     context.add(Notice.Source.class, new ChangeNotices(context));
     context.add(Notice.Source.class, new DeclarationNotices(context.member()));

@@ -14,7 +14,9 @@ import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricSource;
@@ -52,6 +54,8 @@ public final class RolloutFeature implements GrpcFeature {
     context.add(BindableService.class, new StartsGrpcService(rollouts.starts()));
     context.add(MetricSource.class, rollouts.starts()::addTo);
     context.add(RolloutUseCases.class, rollouts);
+    context.add(DraftService.class, rollouts.shared());
+    context.add(ApplicationDeletion.Part.class, rollouts.deletion());
     context.add(ApplicationRecords.class, rollouts.records());
     context.add(Notice.Source.class, rollouts.notices());
     context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));

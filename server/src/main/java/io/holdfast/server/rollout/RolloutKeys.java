@@ -91,6 +91,11 @@ public final class RolloutKeys {
     return key.endsWith("/effect/created") || key.endsWith("/effect/approved");
   }
 
+  /** What the draft's origin says of it, such as the keys that a promotion has left out. */
+  public static Key note(String draftId) {
+    return Key.of(DATA + draftId + "/note");
+  }
+
   /** Created by the transaction that writes the changes. */
   public static Key completed(String draftId) {
     return Key.of(DATA + draftId + "/completed");

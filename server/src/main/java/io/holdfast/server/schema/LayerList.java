@@ -4,7 +4,6 @@ import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
@@ -12,7 +11,6 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.undo.UndoEntry;
 import io.holdfast.server.undo.UndoTable;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +77,10 @@ public final class LayerList {
     NavigableMap<String, Layer> found = new TreeMap<>();
     Set<String> withKeys = new TreeSet<>();
 
-    for (String one : root.map(ProfileLayers::asFolder).map(List::of).orElseGet(this::usualRoots)) {
+    for (String one :
+        root.map(ProfileLayers::asFolder)
+            .map(List::of)
+            .orElseGet(() -> known.usualRoots(member.applier().undo().layers().roots()))) {
       List<String> stored = known.layers(one);
       withKeys.addAll(stored);
       Stream.concat(stored.stream(), recordedLayers(one))
@@ -109,24 +110,6 @@ public final class LayerList {
               changes));
     }
     return new LayerPage(store.revision(), layers, null);
-  }
-
-  /** The folders {@code config/} of the store, tenants and readable ranges, and recorded roots. */
-  private List<String> usualRoots() {
-    Set<String> roots = new TreeSet<>(Set.of(Layer.DEFAULT_ROOT));
-    member.applier().undo().layers().roots().forEach(root -> roots.add(root.toString()));
-    for (Tenant tenant : member.applier().auth().tenants().byName().values()) {
-      String folder = ProfileLayers.asFolder(tenant.prefix().toString());
-      roots.add(rootIn(folder).orElse(folder + Layer.DEFAULT_ROOT));
-    }
-    for (KeyRange range : viewer.readableParts(KeyRange.all())) {
-      rootIn(new String(range.start(), StandardCharsets.UTF_8)).ifPresent(roots::add);
-    }
-    return List.copyOf(roots);
-  }
-
-  private static Optional<String> rootIn(String prefix) {
-    return Layer.of(prefix + "any/").map(Layer::root);
   }
 
   private Stream<String> recordedLayers(String root) {

@@ -8,6 +8,7 @@ import io.holdfast.server.grpc.Rpc.Trait;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.mvcc.Key;
@@ -55,7 +56,10 @@ public final class SchemaFeature implements GrpcFeature {
     context.add(PlanService.class, new Plans(member, cache));
     context.add(SecretService.class, new StoredSecrets(member, cache));
     context.add(EffectModel.class, new StoredEffects(member, cache));
-    context.add(BindableService.class, new SchemasGrpcService(schemas));
+    context.add(ApplicationDeletion.Part.class, new SchemaDeletion(context.useCases().keyValues()));
+    SchemasGrpcService service = new SchemasGrpcService(schemas);
+    context.add(BindableService.class, service);
+    context.add(SchemasGrpc.AsyncService.class, service);
   }
 
   @Override

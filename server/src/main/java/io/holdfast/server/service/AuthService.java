@@ -113,6 +113,9 @@ public interface AuthService {
 
   CompletionStage<Response<Void>> userChangePassword(Caller caller, String name, String password);
 
+  /** Whether a user has this password, without signing in. Requires root. */
+  CompletionStage<Boolean> hasPassword(Caller caller, String name, String password);
+
   /** Needs no role. Completes with false, and changes nothing, if the current password is wrong. */
   CompletionStage<Boolean> changeOwnPassword(Caller.SignedIn caller, String current, String wanted);
 

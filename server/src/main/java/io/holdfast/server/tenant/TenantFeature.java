@@ -6,6 +6,7 @@ import io.holdfast.server.grpc.GrpcFeature;
 import io.holdfast.server.grpc.Rpc;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.Replica;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ReadCheck;
 import io.holdfast.server.member.usecase.WatchCheck;
 import io.holdfast.server.ops.MetricSource;
@@ -36,6 +37,7 @@ public final class TenantFeature implements GrpcFeature {
 
     TenantUseCases tenants = new TenantUseCases(context, quotas);
     context.add(TenantUseCases.class, tenants);
+    context.add(ApplicationDeletion.Part.class, new TenantDeletion(context.member(), tenants));
     context.add(BindableService.class, new TenantsGrpcService(tenants));
   }
 

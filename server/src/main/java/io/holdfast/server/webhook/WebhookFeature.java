@@ -11,6 +11,7 @@ import io.holdfast.server.input.Webhook;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.ServerFeature;
 import io.holdfast.server.member.duty.Duty;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.service.WritePhase;
@@ -37,6 +38,8 @@ public final class WebhookFeature implements ServerFeature {
               .thenCompose(supported -> next.proceed(write));
         });
     Dispatcher dispatcher = new Dispatcher(context);
+    context.add(
+        ApplicationDeletion.Part.class, new WebhookDeletion(context.useCases().keyValues()));
     context.add(Duty.class, dispatcher);
     context.add(
         MetricSource.class,

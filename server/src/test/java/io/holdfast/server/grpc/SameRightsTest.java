@@ -112,6 +112,10 @@ class SameRightsTest {
           "/api/v1/instances",
           // ConsoleRoutesTest covers edits of properties.
           "/api/v1/property-update",
+          // ApplicationOperationsTest covers these three.
+          "/api/v1/application",
+          "/api/v1/applications",
+          "/api/v1/promotions",
           // HistoryCommandsTest covers these two.
           "/api/v1/application-history",
           "/api/v1/application-history/rollback",

@@ -11,6 +11,7 @@ import io.holdfast.api.etcdserverpb.LeaseGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.holdfastpb.AlertsGrpc;
+import io.holdfast.api.holdfastpb.ApplicationsGrpc;
 import io.holdfast.api.holdfastpb.AuditGrpc;
 import io.holdfast.api.holdfastpb.EncryptionGrpc;
 import io.holdfast.api.holdfastpb.ErasureGrpc;
@@ -80,6 +81,7 @@ class EveryCallTest {
           AlertsGrpc.getServiceDescriptor(),
           StartsGrpc.getServiceDescriptor(),
           HistoryGrpc.getServiceDescriptor(),
+          ApplicationsGrpc.getServiceDescriptor(),
           ErasureGrpc.getServiceDescriptor(),
           AuthGrpc.getServiceDescriptor());
 

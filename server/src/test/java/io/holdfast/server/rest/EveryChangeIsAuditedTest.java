@@ -56,6 +56,7 @@ class EveryChangeIsAuditedTest {
               + "|Roles/Get|Tenants/List|Encryption/(Status|Ranges)|Schemas/(List|Check|CheckVersion|Properties|Plan|Layers)"
               + "|Rollouts/(Get|List|Diff|Plan|Overlay|ListApprovalRules)"
               + "|Previews/(Preview|PreviewInParts)|Alerts/List|History/(List|PlanRollback)"
+              + "|Applications/(Describe|List)"
               + "|Auth/(AuthStatus|Authenticate|UserGet|UserList|RoleGet|RoleList)");
 
   private static final Pattern READING_RESOURCES =

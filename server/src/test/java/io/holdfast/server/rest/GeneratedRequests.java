@@ -106,9 +106,10 @@ final class GeneratedRequests {
               : anyOf("${mail.token}", any(SharedStore.VALUES), any(SharedStore.VALUES));
       case "prefix" ->
           isFor(
-                  "properties|alerts|application-history|history/(list|planrollback|purge)|grants|starts?/report")
+                  "properties|alerts|/applications?$|[.]applications/|promotions|application-history|history/(list|planrollback|purge)|grants|starts?/report")
               ? "config/"
               : isFor("tree") ? anyOf("config/shop", "config/application") : any(PREFIXES);
+      case "draft" -> isFor("applications/promote|promotions") ? store.nameOf("new") : "";
       case "target" ->
           isFor("abort")
               ? ""
@@ -142,6 +143,9 @@ final class GeneratedRequests {
   }
 
   private String name() {
+    if (isFor("/applications?$|[.]applications/")) {
+      return anyOf("shop", "shop", "billing", "inbox");
+    }
     if (isFor("rollouts") && !isFor("join")) {
       String usual =
           isFor("pause|resume|promote|abort")

@@ -41,6 +41,7 @@ final class SampleRequests {
     ofOperators();
     ofUsers();
     ofRollouts();
+    ofApplications();
   }
 
   /** Adds users with passwords and roles like their names, and has everybody sign in. */
@@ -253,6 +254,47 @@ final class SampleRequests {
     add("holdfastpb.History", "{\"prefix\":\"none/\"}", "Record");
   }
 
+  private void ofApplications() {
+    String service = "holdfastpb.Applications";
+    add(service + "/Create", "", () -> List.of(newApplication()));
+    add(service, "{\"prefix\":\"own/\",\"name\":\"none\"}", "Describe");
+    add(service, "{}", "List");
+    add(service + "/Promote", "", () -> List.of(promotion()));
+    add(service + "/Delete", "", () -> List.of(applicationOfRoot()));
+  }
+
+  private String newApplication() {
+    return "{\"prefix\":\"own/\",\"name\":\"new" + ++number + "\",\"skipEncryption\":true}";
+  }
+
+  /** Returns a request that deletes it. */
+  private String applicationOfRoot() throws Exception {
+    doors.byAddress("PUT", "/api/v1/keys/own/deleted/a", "", tokenOf("root"));
+    return "{\"prefix\":\"own/\",\"name\":\"deleted\",\"keepRevisions\":true}";
+  }
+
+  private String promotion() throws Exception {
+    doors.byAddress("PUT", "/api/v1/keys/own/promoted/a", "", tokenOf("root"));
+    return "{\"prefix\":\"own/\",\"source\":\"own/promoted/\",\"target\":\"own/promoted,prod/\","
+        + ("\"draft\":\"promoted" + ++number + "\"}");
+  }
+
+  private void ofApplicationResources(Map<String, Doors.Question> questions) {
+    questions.put(
+        "`POST /api/v1/applications`",
+        token -> doors.byAddress("POST", "/api/v1/applications", newApplication(), token));
+    questions.put(
+        "`POST /api/v1/promotions`",
+        token -> doors.byAddress("POST", "/api/v1/promotions", promotion(), token));
+    String deletion = "/api/v1/application?prefix=own/&name=deleted&keepRevisions=true";
+    questions.put(
+        "`DELETE " + deletion + "`",
+        token -> {
+          applicationOfRoot();
+          return doors.byAddress("DELETE", deletion, "", token);
+        });
+  }
+
   private void ofRollouts() {
     String service = "holdfastpb.Rollouts";
     String changes = "[{\"key\":\"" + base64("own/absent") + "\"}]";
@@ -402,6 +444,8 @@ final class SampleRequests {
             "GET /api/v1/rights",
             "GET /api/v1/layers",
             "GET /api/v1/instances",
+            "GET /api/v1/applications",
+            "GET /api/v1/application?name=none&prefix=own/",
             "POST /api/v1/application-grants?role=app&application=app&as=viewer",
             "GET /api/v1/members",
             "GET /api/v1/backups",
@@ -439,6 +483,7 @@ final class SampleRequests {
         "`POST /api/v1/property-update`",
         token -> doors.byAddress("POST", "/api/v1/property-update", edited, token));
     ofRolloutResources(questions);
+    ofApplicationResources(questions);
     return questions;
   }
 

@@ -132,6 +132,11 @@ public record Access(
         commandTimeout);
   }
 
+  /** The same with another time for each request. */
+  public Access withCommandTimeout(Duration timeout) {
+    return new Access(endpoints, secure, authority, certificate, key, login, dialTimeout, timeout);
+  }
+
   /**
    * The same for one member alone.
    *

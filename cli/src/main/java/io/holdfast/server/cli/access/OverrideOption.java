@@ -35,12 +35,6 @@ public final class OverrideOption {
     return this;
   }
 
-  /** Overrides schemas even without the option, and returns these options. */
-  public OverrideOption withSchemaOverride() {
-    given = true;
-    return this;
-  }
-
   public boolean isEmergency() {
     return emergency;
   }

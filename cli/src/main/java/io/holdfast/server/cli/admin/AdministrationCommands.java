@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.application.ApplicationCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
  * @param json of maps, lists, texts, numbers and truth values
  * @param table if there is more to tell than one line
  */
-record CommandOutput(String text, Object json, Optional<Table> table) {
+public record CommandOutput(String text, Object json, Optional<Table> table) {
   /** One line. */
-  static CommandOutput line(String text, Map<String, ?> json) {
+  public static CommandOutput line(String text, Map<String, ?> json) {
     return new CommandOutput(text + "\n", json, Optional.empty());
   }
 
   /** Rows, which as text have commas between their cells. */
-  static CommandOutput rows(List<String> heads, List<List<String>> rows, Object json) {
+  public static CommandOutput rows(List<String> heads, List<List<String>> rows, Object json) {
     return new CommandOutput(
         rows.stream().map(row -> String.join(", ", row) + "\n").collect(Collectors.joining()),
         json,

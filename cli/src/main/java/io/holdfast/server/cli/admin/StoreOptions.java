@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** What every command of this package takes: how to reach the store, and the form of the answer. */
-final class StoreOptions {
+public final class StoreOptions {
   /** The forms of an answer by the name they have on the command line. */
   enum Form {
     simple,
@@ -51,7 +51,7 @@ final class StoreOptions {
     return options;
   }
 
-  Access access() {
+  public Access access() {
     return connection.access();
   }
 
@@ -78,7 +78,7 @@ final class StoreOptions {
   }
 
   /** The same for what needs no role. */
-  int useAsAnyUser(String verb, String object, Function<Connection, CommandOutput> work) {
+  public int useAsAnyUser(String verb, String object, Function<Connection, CommandOutput> work) {
     return use(access(), Action.ofUser(verb, object), work);
   }
 
@@ -154,12 +154,12 @@ final class StoreOptions {
     return form == Form.json;
   }
 
-  void print(CommandOutput answer) {
+  public void print(CommandOutput answer) {
     Output.print(answer.in(form));
   }
 
   /** Lines for people on standard error, unless the answer is JSON, which has their content. */
-  void explain(String lines) {
+  public void explain(String lines) {
     if (form != Form.json) {
       spec.commandLine().getErr().print(lines);
       spec.commandLine().getErr().flush();
@@ -173,7 +173,7 @@ final class StoreOptions {
     }
   }
 
-  void complain(String text) {
+  public void complain(String text) {
     if (spec == null) {
       System.err.println("holdfast: " + text);
     } else {

@@ -1,18 +1,15 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.admin.Preview.Kind;
-import io.holdfast.driver.rollout.Draft;
-import io.holdfast.driver.rollout.Rollout;
-import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.OverrideOption;
+import io.holdfast.server.cli.application.Promotion;
 import io.holdfast.server.cli.plan.Findings;
 import java.util.List;
 import java.util.Map;
@@ -107,8 +104,8 @@ public final class ApplyOptions {
         });
   }
 
-  /** Shows the changes, and stores them as a draft of an application. */
-  void propose(Connection store, String name, ApplicationKeys application, Changes changes) {
+  /** Shows the changes, and has the server store them as a draft. */
+  void propose(Connection store, String name, Promotion promotion, Changes changes) {
     if (changes.isEmpty()) {
       Output.print("nothing to change\n");
       return;
@@ -118,23 +115,13 @@ public final class ApplyOptions {
     changes.order().requireOneRevision();
     report(answer.findings().stream().filter(one -> one.kind() != Kind.APPROVAL).toList());
     if (!dryRun) {
-      Rollout created =
-          Administration.of(store)
-              .rollouts()
-              .create(
-                  new Draft(
-                      name,
-                      application.target(),
-                      override.message(),
-                      changes.all().stream().map(Change::conditional).toList(),
-                      false));
-      String reference =
-          TerminalText.line(name + "@" + application.environmentOf(created.draft().layers()));
+      Promotion.Created created = promotion.propose(name, override.message());
+      String reference = TerminalText.line(created.reference());
       Output.print(
           "created the draft " + reference + " with " + Changes.keys(changes.all().size()) + "\n");
       Notes.print(
           spec,
-          (created.draft().needsApproval()
+          (created.needsApproval()
                   ? "have someone else run holdfast draft approve " + reference + ", then "
                   : "")
               + "publish it with holdfast rollout start "

@@ -4,12 +4,14 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
-import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.application.Promotion;
+import io.holdfast.server.cli.plan.RevealHint;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,16 +68,11 @@ public final class CopyCommand implements Comparison {
     Folder target = Folder.of(to);
     undertaking.preview().copyFrom(source, target);
     if (draft != null) {
-      Layer layer =
-          undertaking
-              .root()
-              .flatMap(root -> Layer.of(target.path(), root))
-              .or(() -> Layer.of(target.path()))
-              .orElseThrow(
-                  () ->
-                      CommandFailure.usage(
-                          "--draft needs a destination in a layer, such as config/shop,prod",
-                          "Outside config/, add --prefix."));
+      if (undertaking.layers().prefixOf(target.path()).isEmpty()) {
+        throw CommandFailure.usage(
+            "--draft needs a destination in a layer, such as config/shop,prod",
+            "Outside config/, add --prefix.");
+      }
       if (inSteps.isGiven()) {
         throw CommandFailure.usage("a draft is one revision", "Omit --in-steps or --draft.");
       }
@@ -87,14 +84,7 @@ public final class CopyCommand implements Comparison {
                   .override()
                   .withDefaultMessage("Promote " + source.path() + " to " + target.path()),
               store -> {
-                undertaking.propose(
-                    store,
-                    draft,
-                    layer.owner(),
-                    undertaking
-                        .preview()
-                        .withoutSecrets(
-                            store, layer, changes(store, source, target).sparingLeases()));
+                promote(store, source, target);
                 return 0;
               });
     }
@@ -103,6 +93,38 @@ public final class CopyCommand implements Comparison {
         connection.access(),
         target.action("write", "readwrite"),
         store -> changes(store, source, target));
+  }
+
+  /** The server chooses the changes; their values are read here only to show them. */
+  private void promote(Connection store, Folder source, Folder target) {
+    Promotion promotion =
+        new Promotion(store, source.path(), target.path(), undertaking.root(), replace);
+    StoredFolders stored =
+        new StoredFolders()
+            .read(store, source, promotion.revision())
+            .readWithLayer(store, target, undertaking.layers(), promotion.revision());
+    List<Change> all = new ArrayList<>();
+    promotion
+        .changes()
+        .forEach(
+            (key, origin) ->
+                all.add(new Change(key, stored.get(key), origin.flatMap(stored::get))));
+    Map<Bytes, KeyContent> offered = stored.within(source, target);
+    List<Change> spared =
+        promotion.leasedKeys().stream()
+            .map(key -> new Change(key, stored.get(key), Optional.ofNullable(offered.get(key))))
+            .toList();
+    noteProfileLayers(store, source, target);
+    for (String key : promotion.secretKeys()) {
+      Notes.print(spec, key + " holds a secret and is left out; set it separately if it is needed");
+    }
+    if (all.isEmpty() && !promotion.secretKeys().isEmpty()) {
+      Notes.print(spec, "if one is no secret, declare it with holdfast schema secrets --ordinary");
+      Notes.print(spec, RevealHint.UNMASK);
+    }
+    WriteOrder order =
+        new WriteOrder(Map.of(), List.of(), promotion.notes(), promotion.orderConflict());
+    undertaking.propose(store, draft, promotion, new Changes(all, spared, order));
   }
 
   private Changes changes(Connection store, Folder source, Folder target) {
@@ -122,6 +144,11 @@ public final class CopyCommand implements Comparison {
         KeyUpdate.merged(kept, StoredFolders.values(wanted), layers);
     KeyUpdate.warningIfLayer(stored, promised, layers, target.path())
         .ifPresent(note -> Notes.print(spec, note));
+    noteProfileLayers(store, source, target);
+    return now.changes(KeyUpdate.replacing(stored, promised, layers)).sparing(spared);
+  }
+
+  private void noteProfileLayers(Connection store, Folder source, Folder target) {
     List<String> left =
         source.profileLayers(store, 0).stream()
             .filter(layer -> !layer.equals(target.path()))
@@ -133,7 +160,6 @@ public final class CopyCommand implements Comparison {
               + String.join(" and ", left)
               + " are not included; each needs a command of its own");
     }
-    return now.changes(KeyUpdate.replacing(stored, promised, layers)).sparing(spared);
   }
 
   /** A copy of a layer keeps its properties anywhere, so that it can be copied back. */

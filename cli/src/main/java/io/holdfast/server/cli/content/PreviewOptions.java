@@ -6,8 +6,6 @@ import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.PropertyName;
-import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.plan.PlanText;
@@ -19,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -123,36 +120,6 @@ public final class PreviewOptions {
 
   boolean isCopy() {
     return origin != null;
-  }
-
-  /**
-   * Drops the changes of a copy to each property that is masked on either side, in any spelling.
-   */
-  Changes withoutSecrets(Connection store, Layer layer, Changes changes) {
-    Set<String> atSource = secrets(store, changes.all(), origin);
-    Set<String> atTarget = secrets(store, changes.all(), key -> key);
-    Function<Change, Optional<String>> name =
-        one ->
-            PropertyName.of(one.key().asUtf8().substring(layer.prefix().length()))
-                .map(Dialect.SPRING::visible);
-    // The keys of folders give no property.
-    Set<Optional<String>> skipped = new HashSet<>(Set.of(Optional.empty()));
-    for (Change one : changes.all()) {
-      if ((atSource.contains(origin.apply(one.key()).asUtf8())
-              || atTarget.contains(one.key().asUtf8()))
-          && skipped.add(name.apply(one))) {
-        Notes.print(
-            spec,
-            one.key().asUtf8()
-                + " holds a secret and is left out; set it separately if it is needed");
-      }
-    }
-    List<Change> kept =
-        changes.all().stream().filter(one -> !skipped.contains(name.apply(one))).toList();
-    if (kept.isEmpty() && skipped.size() > 1) {
-      Notes.print(spec, RevealHint.UNMASK);
-    }
-    return new Changes(kept, changes.spared(), changes.order());
   }
 
   private void warnOfLostEncryption(Changes changes, Predicate<Bytes> encrypted) {

@@ -67,6 +67,10 @@ public final class StoredFolders {
     return this;
   }
 
+  Optional<KeyContent> get(Bytes key) {
+    return Optional.ofNullable(keys.get(key));
+  }
+
   public boolean isEmpty() {
     return keys.isEmpty();
   }

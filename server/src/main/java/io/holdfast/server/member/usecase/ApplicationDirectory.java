@@ -2,6 +2,7 @@ package io.holdfast.server.member.usecase;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Reach;
@@ -14,6 +15,7 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Role;
+import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.input.Spelling;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.Key;
@@ -130,6 +132,45 @@ public final class ApplicationDirectory {
     return new InstanceReports(readable);
   }
 
+  /** The folders {@code config/} of the store, tenants and readable ranges, and recorded roots. */
+  public List<String> usualRoots(Collection<Key> recorded) {
+    Set<String> roots = new TreeSet<>(Set.of(Layer.DEFAULT_ROOT));
+    recorded.forEach(root -> roots.add(root.toString()));
+    for (Tenant tenant : auth.tenants().byName().values()) {
+      String folder = ProfileLayers.asFolder(tenant.prefix().toString());
+      roots.add(rootIn(folder).orElse(folder + Layer.DEFAULT_ROOT));
+    }
+    for (KeyRange range : readableParts(KeyRange.all())) {
+      rootIn(new String(range.start(), StandardCharsets.UTF_8)).ifPresent(roots::add);
+    }
+    return List.copyOf(roots);
+  }
+
+  private static Optional<String> rootIn(String prefix) {
+    return Layer.of(prefix + "any/").map(Layer::root);
+  }
+
+  /** The usual roots, and those of the applications with a record, a schema or an instance. */
+  public SortedSet<String> roots(Collection<Key> recorded) {
+    SortedSet<String> roots = new TreeSet<>(usualRoots(recorded));
+    store.forEach(
+        KeyRange.prefix(CreationRecord.PREFIX),
+        false,
+        pair ->
+            CreationRecord.applicationOf(Key.of(pair.key()))
+                .ifPresent(one -> roots.add(one.root())));
+    store.forEach(
+        KeyRange.prefix(SchemaKey.PREFIX),
+        false,
+        pair ->
+            SchemaKey.parse(Key.of(pair.key()).toString())
+                .filter(name -> name.kind() == SchemaKey.Kind.APPLICATION)
+                .flatMap(name -> ApplicationKeys.ofTarget(name.target()))
+                .ifPresent(one -> roots.add(one.root())));
+    roots.addAll(reports().roots());
+    return roots;
+  }
+
   /** The layers under a root that have a readable key. */
   public List<String> layers(String root) {
     return KeySearch.folders(readable, root).stream()
@@ -238,7 +279,7 @@ public final class ApplicationDirectory {
   }
 
   /** Those whose layer has a readable key. */
-  private List<String> layerProfiles(ApplicationKeys place) {
+  public List<String> layerProfiles(ApplicationKeys place) {
     return profilesOf(KeySearch.folders(readable, place.profilesPrefix()).stream()).toList();
   }
 

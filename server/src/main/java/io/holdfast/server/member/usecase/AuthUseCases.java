@@ -251,6 +251,12 @@ public final class AuthUseCases implements AuthService {
                     : CompletableFuture.completedStage(false));
   }
 
+  @Override
+  public CompletionStage<Boolean> hasPassword(Caller caller, String name, String password) {
+    state().checkRoot(caller);
+    return passwords.matches(password, passwordHashOf(name));
+  }
+
   /** Empty if there is no such user. */
   private String passwordHashOf(String name) {
     User user = state().users().get(name);

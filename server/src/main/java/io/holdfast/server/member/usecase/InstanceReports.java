@@ -42,6 +42,18 @@ public record InstanceReports(StoreView store) {
         });
   }
 
+  /** The root of the first instance of each name. */
+  Set<String> roots() {
+    Set<String> roots = new LinkedHashSet<>();
+    for (String folder : KeySearch.folders(store, ReportKey.PREFIX)) {
+      WorkMeter.part(() -> KeySearch.first(store, KeyRange.prefix(folder), true, any -> true))
+          .flatMap(report -> layersIn(report).stream().findFirst())
+          .flatMap(ApplicationKeys::ofTarget)
+          .ifPresent(place -> roots.add(place.root()));
+    }
+    return roots;
+  }
+
   /** Empty if no instance of the application runs. */
   public Optional<Dialect> dialect(ApplicationKeys place) {
     return first(place.application() + "/", Reach.of(List.of(place.target())))

@@ -48,6 +48,8 @@ public final class Problem extends RuntimeException {
           EtcdError.NO_SUCH_ROLLOUT,
           EtcdError.ROLLOUT_STATE,
           EtcdError.HISTORY_UNAVAILABLE,
+          EtcdError.INVALID_APPLICATION,
+          EtcdError.APPLICATION_STATE,
           EtcdError.DRAFT_CONFLICT,
           EtcdError.APPROVAL_REQUIRED,
           EtcdError.APPROVAL_DENIED,
@@ -227,6 +229,10 @@ public final class Problem extends RuntimeException {
   public Problem header(String header, String value) {
     headers.put(header, value);
     return this;
+  }
+
+  public String title() {
+    return title;
   }
 
   public int status() {

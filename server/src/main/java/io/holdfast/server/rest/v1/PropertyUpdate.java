@@ -80,6 +80,12 @@ public final class PropertyUpdate {
     return List.copyOf(writes.values());
   }
 
+  /** Returns the writes that give the target's highest layer these properties of the source. */
+  public static List<Write> copying(
+      PropertiesResponse source, PropertiesResponse target, List<String> names) {
+    return new PropertyUpdate(target, target.getLayers(0), source).copying(names);
+  }
+
   /** Gives the target what the source has for these names, which may be nothing. */
   List<Write> copying(List<String> names) {
     if (source.getUnreadableLayersCount() > 0) {

@@ -77,6 +77,9 @@ record Drafts(StepRunner steps) {
     Optional<Stored> replaced = namesake(reader, permissions, plain, revert);
     replaced.ifPresent(old -> checkReplaceable(reader, permissions, request, old.rollout()));
     Transaction transaction = new Transaction(reader).storeParts(draft.id(), parts);
+    if (!request.note().isEmpty()) {
+      transaction.put(Command.Put.of(RolloutKeys.note(draft.id()), Key.of(request.note()).bytes()));
+    }
     Rollout rollout = store(reader, transaction, plain, replaced);
     Set<String> rewritten = new HashSet<>(Set.of(rollout.name()));
     replaced.ifPresent(old -> rewritten.add(old.rollout().name()));

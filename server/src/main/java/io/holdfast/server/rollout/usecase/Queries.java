@@ -208,7 +208,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
    * plan says if the ID in its request stands for another effect.
    */
   DraftPlan plan(Name name, Rollout rollout, PlanService plans, PlanService.Options options) {
-    Plan plan = plan(rollout, plans, options);
+    Plan plan = plan(rollout, plans, options).withNotes(noteOf(rollout));
     if (!rollout.canStart()) {
       return new DraftPlan(plan, Optional.empty());
     }
@@ -233,6 +233,17 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
                     "other changes have altered the effect; to approve this plan, use the ID "
                         + current));
     return new DraftPlan(plan.withNotes(notes), idToApprove);
+  }
+
+  /** The note names keys of the changed layers. */
+  private List<String> noteOf(Rollout rollout) {
+    boolean readable =
+        rollout.draft().layers().stream()
+            .allMatch(layer -> permissions.may(KeyRange.prefix(layer), AccessKind.READ));
+    return reader.pair(RolloutKeys.note(rollout.draft().id())).stream()
+        .filter(any -> readable)
+        .map(pair -> Key.of(pair.value()).toString())
+        .toList();
   }
 
   private Plan plan(Rollout rollout, PlanService plans, PlanService.Options options) {

@@ -12,7 +12,9 @@ import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.replica.WriteCheck;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.member.usecase.OtherMembers;
@@ -51,8 +53,16 @@ public final class RolloutUseCases {
   /** Uploaded parts, followed by further changes. */
   public record ChangeSet(long uploadId, int uploadedParts, List<Change> changes) {}
 
-  /** A draft to create. */
-  public record NewDraft(String name, String target, String message, boolean replace) {}
+  /**
+   * A draft to create.
+   *
+   * @param note is shown with its plan; empty for none
+   */
+  public record NewDraft(String name, String target, String message, boolean replace, String note) {
+    public NewDraft(String name, String target, String message, boolean replace) {
+      this(name, target, message, replace, "");
+    }
+  }
 
   /** Names a rollout; a draft ID that is not empty must match too. */
   public record Name(String name, String draftId) {
@@ -195,6 +205,14 @@ public final class RolloutUseCases {
 
   public Notice.Source notices() {
     return new RolloutNotices(steps);
+  }
+
+  public DraftService shared() {
+    return new SharedDrafts(steps, this);
+  }
+
+  public ApplicationDeletion.Part deletion() {
+    return new RolloutDeletion(steps, this);
   }
 
   public ApplicationRecords records() {

@@ -181,7 +181,7 @@ const json = async (path, options) => (await request(path, options)).json();
 
 export const get = (name, parameters, signal) => json(route(name, parameters), {signal});
 export const post = (name, message, headers, signal) => json(route(name), {...posting(message, headers), signal});
-export const change = (method, name, parameters) => request(route(name, parameters), {method});
+export const change = (method, name, parameters, headers) => request(route(name, parameters), {method, headers});
 export const check = changes => post('check', changes);
 export const messageHeader = text => (text.trim() ? {'Holdfast-Message': encodeURIComponent(text.trim().toWellFormed())} : {});
 export const parse = (parameters, file) => json(route('parse', parameters), {method: 'POST', body: file});

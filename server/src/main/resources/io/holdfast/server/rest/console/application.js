@@ -1,5 +1,5 @@
 // The frame around the pages of one application. Each of its tabs is a page of the console.
-import {encryptionBadge, encryptionOf, isReadable, readLayers} from './catalog.js';
+import {describe, encryptionBadge, isReadable} from './catalog.js';
 import {address, ask, bar, element, field, input, note} from './dom.js';
 import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportScopes, reportsNote} from './instances.js';
 import {textTab} from './lines.js';
@@ -34,11 +34,10 @@ export const APPLICATION_PAGES = Object.fromEntries(Object.entries(TABS).map(([p
   section: 'applications',
   async render(name, signal, filter) {
     const place = placeOf(name);
-    const [layers, schemas, read] = await Promise.all([readLayers(place), readSchemas(), readReports(place.application)]);
-    const others = [...schemas.map(schema => schema.place), ...(read?.reports ?? []).map(placeOfReport)].filter(one => folderOf(one) === folderOf(place));
-    const known = [...layers.filter(({empty}) => !empty), ...others.filter(isReadable)];
-    const profiles = [...new Set(['', ...[place, ...known].map(({profile}) => profile)])].sort();
-    const encryption = encryptionOf(layers.filter(({application}) => application === place.application));
+    const [{application: {profiles: known, encryption}}, schemas, read] = await Promise.all([describe(place), readSchemas(), readReports(place.application)]);
+    // Instances may run with several profiles at once.
+    const lists = [...schemas.map(schema => schema.place), ...(read?.reports ?? []).map(placeOfReport)].filter(one => folderOf(one) === folderOf(place) && isReadable(one));
+    const profiles = [...new Set(['', place.profile, ...known, ...lists.map(({profile}) => profile)])].sort();
     return [heading(page, place, profiles, encryption), render !== rolloutsTab && rolloutBanner(place, signal), await render(place, signal, profiles, filter)];
   },
 }]));

@@ -1,9 +1,9 @@
 // All applications: those with keys, with a schema, or with instances that report.
-import {encryptionBadge, encryptionOf, isReadable, readLayers, shownChange} from './catalog.js';
+import {encryptionBadge, isReadable, readApplications, readLayers, shownChange} from './catalog.js';
 import {address, badge, bar, button, count, element, input, note} from './dom.js';
 import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportsNote} from './instances.js';
 import {livePart, onChange} from './live.js';
-import {DEFAULT_PREFIX, SHARED, addressOf, folderOf, placeOfReport, readSchemas, usualPrefixOf} from './places.js';
+import {DEFAULT_PREFIX, addressOf, folderOf, placeOfReport, readSchemas, usualPrefixOf} from './places.js';
 import {mayChange, mayCreateIn, nameOf, rights} from './rights.js';
 import {createApplication} from './setup.js';
 import {Sorting} from './sorting.js';
@@ -23,20 +23,18 @@ async function usualPrefixes() {
     ...tenants.map(({prefix}) => usualPrefixOf(prefix) ?? prefix.replace(/\/?$/, '/') + DEFAULT_PREFIX)])];
 }
 
-/** In the order of their names. Each is {folder, places, layers, schemas, reports, change}. */
-export function applicationsOf(layers, schemas, reports) {
+/** Adds to the member's list, in the order of their names: {folder, places, schemas, reports, change}. */
+export function applicationsOf(listed, layers, schemas, reports) {
   const byFolder = items => Map.groupBy(items, ({place}) => folderOf(place));
-  const kinds = [reports.map(report => ({...report, place: placeOfReport(report)})), schemas, layers.map(layer => ({...layer, place: layer}))];
-  const [reportsOf, schemasOf, layersOf] = kinds.map(byFolder);
-  const existing = kinds.flat().filter(({empty, place}) => !empty && place.application && place.application !== SHARED);
-  return [...byFolder(existing)].sort(([one], [other]) => one.localeCompare(other)).map(([folder, own]) => ({
-    folder,
-    places: own.map(({place}) => place),
-    layers: layersOf.get(folder) ?? [],
-    schemas: schemasOf.get(folder) ?? [],
-    reports: reportsOf.get(folder) ?? [],
-    change: layersOf.get(folder)?.flatMap(({changes}) => changes).sort((one, other) => other.revision - one.revision)[0],
-  }));
+  const [reportsOf, schemasOf, layersOf] = [reports.map(report => ({...report, place: placeOfReport(report)})), schemas, layers.map(layer => ({...layer, place: layer}))].map(byFolder);
+  return listed.map(one => {
+    const folder = folderOf(one.place);
+    const own = {schemas: schemasOf.get(folder) ?? [], reports: reportsOf.get(folder) ?? []};
+    return {
+      ...one, ...own, folder, places: [...[...own.reports, ...own.schemas, one].map(({place}) => place), ...one.profiles.map(profile => ({...one.place, profile}))],
+      change: layersOf.get(folder)?.flatMap(({changes}) => changes).sort((first, other) => other.revision - first.revision)[0],
+    };
+  }).sort((one, other) => one.folder.localeCompare(other.folder));
 }
 
 /** A prefix counts only where the list shows it. */
@@ -80,13 +78,15 @@ export function applicationsPage(name, signal) {
   const sorting = new Sorting({Application: one => one.folder, 'Last change': one => one.change?.revision}, () => turnTo(0));
   const ofInstances = instanceSorting(() => part.refresh());
   const isInLayer = key => !key.startsWith('holdfast/') && (usualPrefixOf(key) !== undefined || [...roots].some(root => root && key.startsWith(root)));
+  const isListed = key => key.startsWith(REPORTS) || key.startsWith(SCHEMAS) || key.startsWith('holdfast/applications/') || isInLayer(key);
   const sources = [
+    cached(signal, isListed, () => readApplications(name || undefined)),
     cached(signal, isInLayer, () => readLayers({prefix: name || undefined})), cached(signal, key => key.startsWith(SCHEMAS), readSchemas),
     cached(signal, key => key.startsWith(REPORTS) || isInLayer(key), readReports), cached(signal, () => false, async () => (name ? [name] : usualPrefixes())),
   ];
-  const part = livePart(signal, key => key.startsWith(REPORTS) || key.startsWith(SCHEMAS) || isInLayer(key), async () => {
-    const [layers, schemas, read, usable] = await Promise.all(sources.map(source => source()));
-    const all = applicationsOf(layers, schemas, read?.reports ?? []);
+  const part = livePart(signal, isListed, async () => {
+    const [listed, layers, schemas, read, usable] = await Promise.all(sources.map(source => source()));
+    const all = applicationsOf(listed, layers, schemas, read?.reports ?? []);
     prefixes = usable;
     roots = new Set([name, ...all.map(({places}) => places[0].prefix)]);
     creation.hidden = !prefixes.some(prefix => mayChange({prefix})) || all.length === 0;
@@ -121,10 +121,7 @@ const usual = places => [...Map.groupBy(places, place => place.profile).values()
 export const applicationLink = ({places}, content = shownName(places[0].application)) =>
   element('a', {href: addressOf('properties', usual(places)), class: 'line'}, element('strong', {}, content));
 
-function row({folder, places, layers, schemas, instances, change}) {
-  const [place] = places;
-  const profiles = [...new Set(places.filter(isReadable).map(({profile}) => profile))].filter(Boolean).sort();
-  const encryption = encryptionOf(layers);
+function row({folder, place, places, profiles, encryption, schemas, instances, change}) {
   return [
     [applicationLink({places}), encryption !== 'none' && [' ', encryptionBadge(encryption)], place.prefix !== DEFAULT_PREFIX && note(folder)],
     profiles.length > 0 && bar(profiles.map(profile => element('a', {href: addressOf('properties', {...place, profile}), class: 'key'}, profile))),

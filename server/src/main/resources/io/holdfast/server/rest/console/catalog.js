@@ -1,4 +1,4 @@
-// The layers that the member lists, with their last changes and their encryption.
+// The applications and layers that the member lists, with their last changes and their encryption.
 import * as api from './api.js';
 import {badge, element, note, time} from './dom.js';
 import {mayRead} from './rights.js';
@@ -24,8 +24,12 @@ export async function readLayers({prefix, application} = {}) {
 export const isReadable = ({prefix, application, profile}) =>
   profile.split(',').every(one => mayRead({prefix: `${prefix}${application}${one && ','}${one}/`}));
 
-/** Of one application's layers: application, partial or none. */
-export const encryptionOf = layers => layers.map(({encryption}) => encryption).find(state => state !== 'none') ?? 'none';
+/** Each has its `place`, and what the member says of it: profiles, approvalRules and encryption. */
+export const readApplications = async prefix => (await api.get('applications', {prefix})).applications
+  .map(one => ({...one, place: {prefix: one.prefix, application: one.name, profile: ''}}));
+
+/** {application, exists, users, roles, settings} */
+export const describe = ({prefix, application}, framework) => api.get('application', {prefix, name: application, framework});
 
 export const encryptionBadge = state => Object.assign(badge(...ENCRYPTION[state]), {title: 'Whether new values are encrypted at rest'});
 

@@ -1,10 +1,8 @@
 // The profiles of an application side by side, and the promotion of properties from one to another.
 import {bar, button, checkbox, count, element, field, fill, input, note, say, table} from './dom.js';
-import {changesFor} from './edits.js';
-import {creating} from './layers.js';
 import {livePart} from './live.js';
 import {concerns, layerOf, profileTitle, readProperties} from './places.js';
-import {review} from './review.js';
+import {promote} from './promotion.js';
 import {mayCreateIn} from './rights.js';
 import {compare} from './sorting.js';
 import {keyLink, relaxed, shownName} from './text.js';
@@ -92,7 +90,7 @@ function promotionBar(place, profiles, selected, onChange) {
     made.refresh();
   };
   const made = element('div', {class: 'bar pending inline', hidden: true}, tally, field('Promote from', from), field('To', to),
-    button('Review changes', async () => await promote(place, from.value, to.value, selected) && clear(), {class: 'main'}), button('Clear', clear));
+    button('Review changes', async () => await promoteSelected(place, from.value, to.value, selected) && clear(), {class: 'main'}), button('Clear', clear));
   made.refresh = () => {
     made.hidden = selected.size === 0;
     fill(tally, `${selected.size} selected`);
@@ -101,10 +99,8 @@ function promotionBar(place, profiles, selected, onChange) {
   return made;
 }
 
-async function promote(place, from, to, selected) {
-  if (from === to) {
-    return say('Choose two different profiles.');
-  }
-  const changes = await changesFor({...place, profile: to}, {from, copy: [...selected.values()]});
-  return review(`Promote from ${profileTitle(from)} to ${profileTitle(to)}`, 'Promote', changes, {prefix: place.prefix, update: creating(changes)});
+function promoteSelected(place, from, to, selected) {
+  const [source, target] = [from, to].map(profile => `${place.prefix}${place.application}${profile && ','}${profile}/`);
+  return from === to ? say('Choose two different profiles.')
+    : promote(`Promote from ${profileTitle(from)} to ${profileTitle(to)}`, {source, target, prefix: place.prefix, properties: [...selected.values()]});
 }

@@ -89,12 +89,13 @@ const attachesLease = ({before, after, lease}) => Boolean(after && lease) && lea
  * @param {string[]} notes are shown above the changes
  * @param {string} prefix the one under which applications have their folders, if it is known
  * @param update says where the changes come from, so that the member can keep the properties; see layers.js
+ * @param correct instead of `update`: resolves with the corrections for the selected changes, and may add `createDraft`
  * @param {string} message is proposed for the history
  * @param replaced the draft that the changes are a new version of
  */
-export async function review(title, verb, changes, {notes = [], prefix, update, message = '', replaced} = {}) {
+export async function review(title, verb, changes, {notes = [], prefix, update, correct: given, message = '', replaced} = {}) {
   const root = prefix ?? await prefixOf([...changes.map(({key}) => key), ...(update?.keys ?? []).map(name => update.target + name)]);
-  const correct = all => (update && root !== undefined ? correctionsFor(update, all, root) : Promise.resolve(NO_CORRECTIONS));
+  const correct = given ?? (all => (update && root !== undefined ? correctionsFor(update, all, root) : Promise.resolve(NO_CORRECTIONS)));
   // Equal keys in another order give other properties.
   if (changes.length === 0 && (await correct([])).required.length === 0) {
     say('No changes to apply.');
@@ -329,7 +330,7 @@ class Review {
       return;
     }
     const name = await saveAsDraft(this.#target(), this.#chosen().map(toRequest),
-      {overrides: this.#overrides, message: this.#message.value, replaced: this.#replaced, needsApproval: this.#needsApproval});
+      {overrides: this.#overrides, message: this.#message.value, replaced: this.#replaced, needsApproval: this.#needsApproval, create: this.#corrections.createDraft});
     if (name) {
       this.outcome = DRAFTED;
       this.box.close();

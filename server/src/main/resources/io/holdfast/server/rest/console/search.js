@@ -1,7 +1,7 @@
 // Searching the applications, properties and keys that the visitor may read.
 import * as api from './api.js';
 import {applicationLink, applicationsOf, hasInName} from './applications.js';
-import {readLayers} from './catalog.js';
+import {readApplications} from './catalog.js';
 import {badge, button, count, element, fill, note, problem} from './dom.js';
 import {DEFAULT_PREFIX, addressOf, readSchemas} from './places.js';
 import {rights} from './rights.js';
@@ -57,7 +57,7 @@ export function searchPage(text, signal) {
 }
 
 async function findApplications(text) {
-  const matching = applicationsOf(...await Promise.all([readLayers(), readSchemas()]), []).filter(one => hasInName(one, text));
+  const matching = applicationsOf(await readApplications(), [], await readSchemas(), []).filter(one => hasInName(one, text));
   return [
     matching.slice(0, APPLICATIONS_SHOWN).map(one => element('li', {}, applicationLink(one, highlightedName(one.places[0].application, text)),
       one.places[0].prefix !== DEFAULT_PREFIX && note(one.folder))),

@@ -5,7 +5,8 @@ import {address, bar, button, checkbox, download, element, field, form, input, n
 import {folderHeading} from './heading.js';
 import {livePart, within} from './live.js';
 import {addressOf, folderOf, layerOf, storedPlaces} from './places.js';
-import {APPLIED, changesBetween, review, sparingLeases} from './review.js';
+import {promote} from './promotion.js';
+import {APPLIED, review, sparingLeases} from './review.js';
 import {mayCreateIn, mayRead} from './rights.js';
 import {concealed} from './secrets.js';
 
@@ -147,25 +148,14 @@ export function exportPage(prefix, signal) {
 
 export const promotePage = prefix => [
   folderHeading(prefix, 'promote'),
-  form(data => promote(prefix, asFolder(data.get('target').trim()), data.has('only')),
-    note('Compare this folder with another one, such as staging with production, and select the differences to apply.'),
-    field('Target folder', input('target', {required: true, class: 'key', 'data-focus': true})),
-    checkbox('only', 'Delete keys that exist only in the target'),
-    bar(submit('Review changes'))),
+  form(async data => {
+    const target = asFolder(data.get('target').trim());
+    if (await promote(`Promote ${prefix} to ${target}`, {source: prefix, target, replace: data.has('only')}) === APPLIED) {
+      location.hash = address('history', target);
+    }
+  },
+  note('Compare this folder with another one, such as staging with production, and select the differences to apply. Secrets are left out.'),
+  field('Target folder', input('target', {required: true, class: 'key', 'data-focus': true})),
+  checkbox('only', 'Delete keys that exist only in the target'),
+  bar(submit('Review changes'))),
 ];
-
-async function promote(source, target, only) {
-  if (source.startsWith(target) || target.startsWith(source)) {
-    throw new Error('The source and target folders overlap. Choose a target that neither contains the source nor is inside it.');
-  }
-  const [offered, now] = await Promise.all([api.readAll({prefix: source}), api.readAll({prefix: target})]);
-  if (offered.size === 0) {
-    throw new Error(`There are no keys under ${source}.`);
-  }
-  const wanted = new Map([...offered].map(([key, entry]) => [target + key.slice(source.length), entry]));
-  const changes = changesBetween(now, wanted, only);
-  const keys = [...new Set([...wanted.keys(), ...(only ? now.keys() : [])])].map(key => key.slice(target.length));
-  if (await review(`Promote ${source} to ${target}`, 'Promote', changes, {update: {source, target, keys}}) === APPLIED) {
-    location.hash = address('history', target);
-  }
-}

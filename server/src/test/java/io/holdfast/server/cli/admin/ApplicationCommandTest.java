@@ -14,6 +14,7 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.ApprovalRule;
 import io.holdfast.server.audit.RecordedAudit;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.application.ApplicationCommand;
 import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.grpc.LiveMember;
 import java.io.ByteArrayOutputStream;

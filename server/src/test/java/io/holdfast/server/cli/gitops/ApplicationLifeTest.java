@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.server.cli.admin.ApplicationCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
+import io.holdfast.server.cli.application.ApplicationCommand;
 import io.holdfast.server.cli.content.CopyCommand;
 import io.holdfast.server.member.TestCluster;
 import java.io.IOException;

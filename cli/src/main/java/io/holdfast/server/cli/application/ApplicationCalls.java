@@ -1,0 +1,91 @@
+package io.holdfast.server.cli.application;
+
+import io.grpc.MethodDescriptor;
+import io.holdfast.api.holdfastpb.ApplicationFinding;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.internal.ProtocolCalls;
+import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.admin.StoreOptions;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Calls {@code holdfastpb.Applications}, and reports its findings. */
+final class ApplicationCalls {
+  /** A creation or deletion is one request with many writes, each of which may be slow. */
+  private static final int STEPS_FACTOR = 24;
+
+  private ApplicationCalls() {}
+
+  static <Q, A> A read(Connection store, MethodDescriptor<Q, A> method, Q request) {
+    return orUpgrade(() -> store.unwrap(ProtocolCalls.class).read(nameOf(method), method, request));
+  }
+
+  static <Q, A> A change(Connection store, MethodDescriptor<Q, A> method, Q request) {
+    return orUpgrade(
+        () -> store.unwrap(ProtocolCalls.class).change(nameOf(method), method, request));
+  }
+
+  /** The access for a change that follows a successful preview. */
+  static Access patient(Access access) {
+    return access.withCommandTimeout(access.commandTimeout().multipliedBy(STEPS_FACTOR));
+  }
+
+  private static String nameOf(MethodDescriptor<?, ?> method) {
+    return "applications." + method.getBareMethodName();
+  }
+
+  private static <A> A orUpgrade(Supplier<A> call) {
+    try {
+      return call.get();
+    } catch (HoldfastException failed) {
+      if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
+        throw failed;
+      }
+      throw new CommandFailure(
+              ExitCodes.FAILED,
+              "the store does not support this command: it is etcd, or a member runs an earlier"
+                  + " release of Holdfast",
+              "Upgrade all members, or use the command line of their release.")
+          .unchanged();
+    }
+  }
+
+  /** Throws the first refusal. */
+  static void requireNone(List<ApplicationFinding> findings) {
+    for (ApplicationFinding one : findings) {
+      if (one.getRefusal()) {
+        String option =
+            switch (one.getKind()) {
+              case ENCRYPTION -> " To do without, add --no-encryption.";
+              case NOT_FOUND -> " See holdfast application list.";
+              default -> "";
+            };
+        throw new CommandFailure(
+                one.getKind() == ApplicationFinding.Kind.INVALID
+                    ? ExitCodes.USAGE
+                    : ExitCodes.FAILED,
+                TerminalText.line(one.getMessage()),
+                TerminalText.line(one.getRemedy() + option).strip())
+            .unchanged();
+      }
+    }
+  }
+
+  static void warn(List<ApplicationFinding> findings, StoreOptions output) {
+    findings.stream()
+        .filter(one -> !one.getRefusal())
+        .map(one -> one.getMessage() + (one.getRemedy().isEmpty() ? "" : ". " + one.getRemedy()))
+        .forEach(text -> output.complain(TerminalText.line("warning: " + text)));
+  }
+
+  /** One text on each line. */
+  static String lines(List<String> texts) {
+    return texts.stream().map(text -> TerminalText.line(text) + "\n").collect(Collectors.joining());
+  }
+}

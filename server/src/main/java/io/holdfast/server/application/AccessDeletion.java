@@ -1,0 +1,145 @@
+package io.holdfast.server.application;
+
+import io.holdfast.driver.shared.internal.CoordinationKeys;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Permission;
+import io.holdfast.server.auth.Role;
+import io.holdfast.server.auth.RoleExtension;
+import io.holdfast.server.auth.User;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
+import io.holdfast.server.member.usecase.ApplicationDeletion.Stage;
+import io.holdfast.server.member.usecase.ApplicationStep;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.AuthService;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The roles and instance users of a deleted application. A role that also serves another purpose
+ * only loses its permissions on the application, and people keep their accounts.
+ */
+final class AccessDeletion {
+  private final FeatureContext context;
+  private final AuthService service;
+  private final AuthState auth;
+  private final ApplicationDeletion parts;
+  private final ApplicationKeys keys;
+  private final CoordinationKeys coordination;
+
+  /** The other parts must have named the roles that they need. */
+  AccessDeletion(FeatureContext context, ApplicationDeletion parts) {
+    this.context = context;
+    this.service = context.useCases().auth();
+    this.auth = context.member().applier().auth();
+    this.parts = parts;
+    this.keys = parts.application();
+    this.coordination = new CoordinationKeys(keys.root(), keys.application());
+  }
+
+  void add() {
+    List<String> deleted = new ArrayList<>();
+    for (Role role : auth.roles().values()) {
+      if (role.name().equals(Role.ROOT)) {
+        continue;
+      }
+      List<Permission> own = ownPermissions(role);
+      List<Permission> others =
+          role.permissions().stream().filter(one -> !own.contains(one)).toList();
+      if (others.stream()
+          .anyMatch(
+              one -> keys.ownPrefixes().stream().map(Key::of).anyMatch(one.range()::contains))) {
+        parts.warn("the role " + role.name() + " keeps its access through a wider permission");
+      }
+      if (own.isEmpty()) {
+        continue;
+      }
+      if (!parts.keepsRole(role.name()) && servesNothingElse(role, others)) {
+        deleted.add(role.name());
+      } else {
+        parts.describe(
+            Stage.ACCESS, "permissions of the role " + role.name() + " on the application");
+        own.forEach(one -> parts.run(Stage.ACCESS, revoke(role, one)));
+      }
+    }
+    auth.users().values().forEach(user -> addIfOfInstances(user, deleted));
+    for (String role : deleted) {
+      ApplicationStep delete = who -> service.roleDelete(who.caller(), role);
+      parts.add(Stage.ACCESS, "role " + role, delete.doneIf(EtcdError.ROLE_NAME_NOT_FOUND));
+    }
+  }
+
+  private ApplicationStep revoke(Role role, Permission permission) {
+    ApplicationStep revoke =
+        who -> service.roleRevokePermission(who.caller(), role.name(), permission.range());
+    return revoke.doneIf(EtcdError.PERMISSION_IS_NOT_GRANTED_TO_THE_ROLE);
+  }
+
+  private List<Permission> ownPermissions(Role role) {
+    List<String> prefixes = new ArrayList<>(keys.ownPrefixes());
+    keys.ownPrefixes().forEach(own -> prefixes.add(SchemaKey.PREFIX + own));
+    prefixes.add(coordination.own());
+    role.permissions().stream()
+        .map(AccessDeletion::start)
+        .filter(coordination::isInstance)
+        .forEach(prefixes::add);
+    // The keys of reports and assignments do not name the root.
+    List<String> byName =
+        List.of(ReportKey.prefixOf(keys.application()), Assignment.PREFIX + keys.readers());
+    boolean hasNamesake =
+        role.permissions().stream()
+            .filter(one -> !isWithin(one, prefixes) && !isWithin(one, byName))
+            .anyMatch(one -> ("/" + start(one)).endsWith("/" + keys.readers()));
+    if (!hasNamesake) {
+      prefixes.addAll(byName);
+    }
+    return role.permissions().stream().filter(one -> isWithin(one, prefixes)).toList();
+  }
+
+  private boolean servesNothingElse(Role role, List<Permission> others) {
+    return (role.name() + "-").startsWith(keys.application() + "-")
+        && role.extension().equals(RoleExtension.NONE)
+        && others.stream()
+            .allMatch(
+                one ->
+                    one.kind() == AccessKind.READ
+                        && (isWithin(one, keys.shared().ownPrefixes())
+                            || isWithin(one, List.of(coordination.services()))));
+  }
+
+  private static String start(Permission permission) {
+    return Key.of(permission.range().start()).toString();
+  }
+
+  static boolean isWithin(Permission permission, List<String> prefixes) {
+    return prefixes.stream().anyMatch(own -> KeyRange.prefix(own).containsAll(permission.range()));
+  }
+
+  private void addIfOfInstances(User user, List<String> deletedRoles) {
+    String name = user.name();
+    boolean inPod = Layout.isServiceAccount(name);
+    if ((!inPod && !deletedRoles.contains(name + "-instances"))
+        || user.roles().isEmpty()
+        || !deletedRoles.containsAll(user.roles())) {
+      return;
+    }
+    if (!inPod) {
+      parts.run(
+          Stage.ACCESS,
+          ApplicationStep.writing(
+              context.useCases().keyValues(),
+              List.of(),
+              List.of(Command.Put.of(Layout.deletedUser(name), new byte[0]))));
+    }
+    ApplicationStep delete = who -> service.userDelete(who.caller(), name);
+    parts.add(Stage.ACCESS, "user " + name, delete.doneIf(EtcdError.USER_NAME_NOT_FOUND));
+  }
+}

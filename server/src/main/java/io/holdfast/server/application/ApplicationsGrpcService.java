@@ -1,0 +1,339 @@
+package io.holdfast.server.application;
+
+import io.grpc.stub.StreamObserver;
+import io.holdfast.api.holdfastpb.ApplicationCreateRequest;
+import io.holdfast.api.holdfastpb.ApplicationCreateResponse;
+import io.holdfast.api.holdfastpb.ApplicationDeleteRequest;
+import io.holdfast.api.holdfastpb.ApplicationDeleteResponse;
+import io.holdfast.api.holdfastpb.ApplicationDescribeRequest;
+import io.holdfast.api.holdfastpb.ApplicationDescribeResponse;
+import io.holdfast.api.holdfastpb.ApplicationListRequest;
+import io.holdfast.api.holdfastpb.ApplicationListResponse;
+import io.holdfast.api.holdfastpb.ApplicationsGrpc;
+import io.holdfast.api.holdfastpb.PromotionRequest;
+import io.holdfast.api.holdfastpb.PromotionResponse;
+import io.holdfast.api.holdfastpb.PropertiesRequest;
+import io.holdfast.api.holdfastpb.PropertiesResponse;
+import io.holdfast.api.holdfastpb.SchemasGrpc;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.grpc.Answers;
+import io.holdfast.server.grpc.Credential;
+import io.holdfast.server.grpc.WriteHeaders;
+import io.holdfast.server.grpc.memory.CallMemory;
+import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
+import io.holdfast.server.member.usecase.ApplicationStep;
+import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.memory.ResponseMemory;
+import io.holdfast.server.reserved.RecordKeys;
+import io.holdfast.server.service.ClusterMember;
+import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Requester;
+import io.holdfast.server.service.Response;
+import io.holdfast.server.undo.Annotation;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** {@code holdfastpb.Applications}. */
+final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBase {
+  private static final int TARGET_CHARS_MAX = 500;
+
+  private final FeatureContext context;
+  private final Steps steps;
+
+  ApplicationsGrpcService(FeatureContext context) {
+    this.context = context;
+    this.steps = new Steps(context.useCases().auth());
+  }
+
+  /** What a call's thread knows of it, for the work that continues on other threads. */
+  private record Call(Requester who, Optional<ResponseMemory> memory) {
+    static Call current() {
+      Caller caller = Credential.current().caller();
+      Annotation message = Annotation.of(WriteHeaders.message());
+      return new Call(
+          new Requester(
+              caller,
+              WriteHeaders.exemptions(),
+              () -> false,
+              caller,
+              WriteHeaders.notes(),
+              message),
+          CallMemory.ofResponse());
+    }
+
+    Caller caller() {
+      return who.caller();
+    }
+  }
+
+  private <T> CompletionStage<T> read(Call call, Function<StoreView, T> work) {
+    return context.replica().clientWork().respond(call.caller(), call.memory, work);
+  }
+
+  private <T> CompletionStage<T> readWithMembers(
+      Call call, BiFunction<StoreView, List<ClusterMember>, T> work) {
+    return context
+        .useCases()
+        .cluster()
+        .memberList(true)
+        .thenCompose(members -> read(call, store -> work.apply(store, members.body())));
+  }
+
+  private <T> Response<T> now(T body) {
+    return new Response<>(context.member().header(), body);
+  }
+
+  @Override
+  public void create(
+      ApplicationCreateRequest request, StreamObserver<ApplicationCreateResponse> observer) {
+    Answers.send(
+        observer,
+        () -> create(Call.current(), request).thenApply(this::now),
+        (header, response) -> response.setHeader(header).build());
+  }
+
+  private CompletionStage<ApplicationCreateResponse.Builder> create(
+      Call call, ApplicationCreateRequest given) {
+    Findings invalid = new Findings();
+    Optional<CreationRequest> valid = CreationRequest.of(given, invalid);
+    if (valid.isEmpty()) {
+      return unlessPreview(call.who, given.getPreview(), invalid, List.of())
+          .thenApply(done -> ApplicationCreateResponse.newBuilder().addAllFindings(invalid.all()));
+    }
+    return readWithMembers(
+            call,
+            (store, members) ->
+                new Creation(context, valid.get(), call.caller()).plan(store, members))
+        .thenCompose(
+            creation ->
+                steps
+                    .run(call.who, creation.checks())
+                    .thenCompose(
+                        checked ->
+                            unlessPreview(
+                                call.who,
+                                given.getPreview(),
+                                creation.findings(),
+                                creation.steps()))
+                    .thenApply(done -> creation.response()));
+  }
+
+  private CompletionStage<?> unlessPreview(
+      Requester who, boolean preview, Findings findings, List<ApplicationStep> planned) {
+    if (preview) {
+      return CompletableFuture.completedStage(null);
+    }
+    findings.requireNone();
+    return steps.run(who, planned);
+  }
+
+  @Override
+  public void describe(
+      ApplicationDescribeRequest request, StreamObserver<ApplicationDescribeResponse> observer) {
+    Answers.send(
+        observer,
+        () -> {
+          Call call = Call.current();
+          ApplicationKeys keys = keysOf(request.getPrefix(), request.getName());
+          Findings findings = new Findings();
+          boolean spring = Settings.isSpring(request.getFramework(), findings);
+          findings.requireNone();
+          return readWithMembers(
+              call,
+              (store, members) ->
+                  now(
+                      new Descriptions(context, store, call.caller())
+                          .describe(keys, spring, request.getCaFile(), members)));
+        },
+        (header, response) -> response.setHeader(header).build());
+  }
+
+  /** An application that exists only as keys can have a name that its creation would refuse. */
+  private static ApplicationKeys keysOf(String prefix, String name) {
+    ApplicationKeys keys = new ApplicationKeys(prefix, name);
+    if (!isValid(keys)) {
+      Findings findings = new Findings();
+      refuse(keys, findings);
+      findings.requireNone();
+    }
+    return keys;
+  }
+
+  private static boolean isValid(ApplicationKeys keys) {
+    return Layer.isName(keys.application())
+        && !keys.target().startsWith(RecordKeys.FOLDER)
+        && keys.target().length() <= TARGET_CHARS_MAX;
+  }
+
+  private static void refuse(ApplicationKeys keys, Findings findings) {
+    findings.invalid("application", keys.target(), "Name one from the list of applications.");
+  }
+
+  @Override
+  public void list(
+      ApplicationListRequest request, StreamObserver<ApplicationListResponse> observer) {
+    Optional<String> prefix = Optional.of(request.getPrefix()).filter(any -> request.hasPrefix());
+    Answers.send(
+        observer,
+        () -> {
+          Call call = Call.current();
+          return read(
+              call, store -> now(new Descriptions(context, store, call.caller()).list(prefix)));
+        },
+        (header, response) -> response.setHeader(header).build());
+  }
+
+  @Override
+  public void delete(
+      ApplicationDeleteRequest request, StreamObserver<ApplicationDeleteResponse> observer) {
+    Answers.send(
+        observer,
+        () -> delete(Call.current(), request).thenApply(this::now),
+        (header, response) -> response.setHeader(header).build());
+  }
+
+  private CompletionStage<ApplicationDeleteResponse.Builder> delete(
+      Call call, ApplicationDeleteRequest request) {
+    ApplicationKeys keys = new ApplicationKeys(request.getPrefix(), request.getName());
+    if (!isValid(keys) || keys.isShared()) {
+      Findings invalid = new Findings();
+      refuse(keys, invalid);
+      return unlessPreview(call.who, request.getPreview(), invalid, List.of())
+          .thenApply(done -> ApplicationDeleteResponse.newBuilder().addAllFindings(invalid.all()));
+    }
+    String given = call.who.annotation().message();
+    // Its schema would refuse the removal of a required property.
+    Requester who =
+        call.who
+            .with(Set.of(Exemption.SCHEMA_OVERRIDE))
+            .annotated(
+                Annotation.of(
+                    given.isEmpty() ? "Delete the application " + keys.application() : given));
+    return read(
+            call,
+            store -> {
+              context.member().applier().auth().checkRoot(call.caller());
+              return Deletion.plan(
+                  context,
+                  new ApplicationDeletion(store, call.caller(), keys, request.getKeepRevisions()));
+            })
+        .thenCompose(
+            deletion ->
+                unlessPreview(who, request.getPreview(), deletion.findings(), deletion.steps())
+                    .thenApply(done -> deletion.response()));
+  }
+
+  @Override
+  public void promote(PromotionRequest request, StreamObserver<PromotionResponse> observer) {
+    Answers.send(
+        observer,
+        () -> {
+          Call call = Call.current();
+          PromotionScope scope = PromotionScope.of(request);
+          return plan(call, scope).thenCompose(planned -> propose(call, scope, planned));
+        },
+        (header, response) -> response.setHeader(header).build());
+  }
+
+  private CompletionStage<Response<Promotion>> plan(Call call, PromotionScope scope) {
+    Function<UnaryOperator<Promotion>, CompletionStage<Response<Promotion>>> planning =
+        fill ->
+            read(
+                call,
+                store ->
+                    new Response<>(
+                        context.member().header(store.revision()),
+                        fill.apply(new Promotion(context, store, call.caller(), scope))));
+    if (scope.request().getPropertiesCount() == 0) {
+      return planning.apply(Promotion::ofKeys);
+    }
+    CompletionStage<PropertiesResponse> source =
+        properties(scope.propertiesOf(scope.request().getSource()));
+    return properties(scope.propertiesOf(scope.request().getTarget()))
+        .thenCompose(
+            target ->
+                source.thenCompose(
+                    offered ->
+                        planning.apply(promotion -> promotion.ofProperties(offered, target))));
+  }
+
+  /** Runs on the call's thread, from which the service takes the caller. */
+  private CompletionStage<PropertiesResponse> properties(PropertiesRequest request) {
+    CompletableFuture<PropertiesResponse> result = new CompletableFuture<>();
+    context
+        .useCases()
+        .extensions()
+        .get(SchemasGrpc.AsyncService.class)
+        .properties(
+            request,
+            new StreamObserver<>() {
+              @Override
+              public void onNext(PropertiesResponse response) {
+                result.complete(response);
+              }
+
+              @Override
+              public void onError(Throwable failure) {
+                result.completeExceptionally(failure);
+              }
+
+              @Override
+              public void onCompleted() {}
+            });
+    return result;
+  }
+
+  private CompletionStage<Response<PromotionResponse.Builder>> propose(
+      Call call, PromotionScope scope, Response<Promotion> planned) {
+    PromotionRequest request = scope.request();
+    PromotionResponse.Builder response = planned.body().response();
+    if (!request.getPreviewId().isEmpty()
+        && !request.getPreviewId().equals(response.getPreviewId())) {
+      throw Promotion.changedMeanwhile();
+    }
+    if (request.getPreview() || response.getChangesCount() == 0) {
+      return CompletableFuture.completedStage(planned.map(any -> response));
+    }
+    if (!response.getOrderConflict().isEmpty()) {
+      throw new StoreException(
+          EtcdError.APPLICATION_STATE,
+          "one revision cannot keep the order of the keys: "
+              + Findings.quoted(response.getOrderConflict())
+              + ". Set each property in only one of them");
+    }
+    DraftService.Proposal proposal =
+        new DraftService.Proposal(
+            request.getDraft(),
+            scope.targetLayer().orElseThrow().owner(),
+            request.getMessage().isEmpty()
+                ? Findings.quoted("Promote " + scope.source() + " to " + scope.target())
+                : request.getMessage(),
+            planned.body().writes(),
+            List.copyOf(response.getSecretKeysList()));
+    return context
+        .useCases()
+        .extensions()
+        .get(DraftService.class)
+        .create(call.who, proposal)
+        .thenApply(
+            created ->
+                planned.map(
+                    any ->
+                        response
+                            .setDraft(created.body().reference())
+                            .setDraftId(created.body().id())
+                            .setNeedsApproval(created.body().needsApproval())));
+  }
+}

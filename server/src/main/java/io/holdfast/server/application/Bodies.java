@@ -1,0 +1,116 @@
+package io.holdfast.server.application;
+
+import com.google.common.base.Strings;
+import io.holdfast.api.holdfastpb.ApplicationFinding;
+import io.holdfast.api.holdfastpb.ApplicationSettings;
+import io.holdfast.api.holdfastpb.InstanceUser;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.rest.http.JsonBodies;
+import io.holdfast.server.rest.http.Problem;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+
+/** What the REST resources of this package have in common. Null fields are left out. */
+public final class Bodies {
+  static final String PREFIX = "What the layers start with; config/ if omitted.";
+  static final String PREVIEW = "Change nothing, and return the refusals among the findings.";
+  static final String FRAMEWORK = "Whose settings to return: microprofile, the default, or spring.";
+  private static final String INVALID = "invalid-body";
+
+  private Bodies() {}
+
+  /** A refusal or a warning. */
+  @Schema(name = "ApplicationFinding")
+  public record Finding(
+      @Schema(
+              enumeration = {
+                "invalid",
+                "conflict",
+                "password",
+                "encryption",
+                "in_use",
+                "not_found",
+                "misspelling",
+                "other"
+              })
+          String kind,
+      @Schema(description = "False for a warning.") boolean refusal,
+      String message,
+      String remedy) {
+    static List<Finding> of(List<ApplicationFinding> findings) {
+      return findings.stream()
+          .map(
+              one ->
+                  new Finding(
+                      one.getKind().name().toLowerCase(Locale.ROOT),
+                      one.getRefusal(),
+                      one.getMessage(),
+                      Strings.emptyToNull(one.getRemedy())))
+          .toList();
+    }
+  }
+
+  /** What a project needs to read the application. */
+  @Schema(name = "ApplicationSettings")
+  public record ProjectSettings(
+      @Schema(description = "The library, as GROUP:ARTIFACT.") String dependency,
+      @Schema(description = "For the end of application.properties.") List<String> lines,
+      boolean tls) {
+    /** Null if the response has none. */
+    static ProjectSettings of(ApplicationSettings settings) {
+      return settings.getLinesCount() == 0
+          ? null
+          : new ProjectSettings(
+              settings.getDependency(), List.copyOf(settings.getLinesList()), settings.getTls());
+    }
+  }
+
+  /** The user of the instances of one profile. */
+  @Schema(name = "InstanceUser")
+  public record ProfileUser(
+      @Schema(description = "The first of its group, or empty for all profiles.") String profile,
+      @Schema(description = "The profiles that are active together, such as prod+mysql.")
+          String group,
+      String name,
+      @Schema(description = "The role that it needs.") String role,
+      @Schema(description = "Set only for root.") boolean exists,
+      @Schema(description = "Set only for root.") List<String> roles) {
+    static List<ProfileUser> of(List<InstanceUser> users) {
+      return users.stream()
+          .map(
+              one ->
+                  new ProfileUser(
+                      one.getProfile(),
+                      one.getGroup(),
+                      one.getName(),
+                      one.getRole(),
+                      one.getExists(),
+                      List.copyOf(one.getRolesList())))
+          .toList();
+    }
+  }
+
+  static <T> T read(byte[] body, Class<T> type) throws IOException {
+    return JsonBodies.read(
+        new ByteArrayInputStream(body == null ? new byte[0] : body),
+        type,
+        INVALID,
+        "a JSON object");
+  }
+
+  /** An absent array is empty. */
+  static <T> List<T> all(List<T> given) {
+    if (given != null && given.stream().anyMatch(Objects::isNull)) {
+      throw Problem.badRequest(INVALID, "An array must not contain null.");
+    }
+    return given == null ? List.of() : given;
+  }
+
+  static String prefix(String given) {
+    return Objects.requireNonNullElse(given, Layer.DEFAULT_ROOT);
+  }
+}

@@ -1,0 +1,291 @@
+package io.holdfast.server.application;
+
+import io.holdfast.api.holdfastpb.ApplicationCreateResponse;
+import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Compare;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.Causes;
+import io.holdfast.server.error.StatusCode;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.input.ApplicationGrant;
+import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.ApplicationStep;
+import io.holdfast.server.member.usecase.CreationRecord;
+import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.reserved.UnmaskedKeys;
+import io.holdfast.server.service.ClusterMember;
+import io.holdfast.server.service.EncryptionService;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+
+/** Finds what an application lacks, and the steps that create it. Used once. */
+final class Creation {
+  private final FeatureContext context;
+  private final CreationRequest request;
+  private final ApplicationKeys keys;
+  private final Caller caller;
+  private final Findings findings = new Findings();
+  private final ApplicationCreateResponse.Builder response = ApplicationCreateResponse.newBuilder();
+  private final List<ApplicationStep> checks = new ArrayList<>();
+  private final List<ApplicationStep> steps = new ArrayList<>();
+
+  Creation(FeatureContext context, CreationRequest request, Caller caller) {
+    this.context = context;
+    this.request = request;
+    this.keys = request.keys();
+    this.caller = caller;
+  }
+
+  /** Runs inside {@code ClientWork}. */
+  Creation plan(StoreView store, List<ClusterMember> members) {
+    AuthState auth = context.member().applier().auth();
+    checkPermissions(auth);
+    List<DraftService.Rule> rules = extension(DraftService.class).rules(store, caller);
+    boolean hasKeys = anyKey(store, key -> true);
+    boolean hasValues = hasKeys && anyKey(store, key -> !key.endsWith("/"));
+    Optional<CreationRecord> recorded = recordOf(store);
+    response.setExisted(hasKeys || recorded.isPresent()).setAuthenticated(auth.isEnabled());
+    checkConflicts(auth, rules, hasValues);
+    warnOfMisspelling(store);
+    new Settings(
+            request.layout(),
+            request.spring(),
+            auth.isEnabled(),
+            request.credentials(),
+            request.given().getCaFile())
+        .of(members)
+        .ifPresentOrElse(
+            response::setSettings,
+            () ->
+                findings.refuse(
+                    Kind.OTHER,
+                    "no member advertises an http or https URL",
+                    "Set --advertise-client-urls to URLs that applications can reach."));
+    if (!request.given().getSkipEncryption()) {
+      encrypt(store, hasValues);
+    }
+    if (auth.isRoot(caller)) {
+      record(recorded);
+    }
+    request.layout().layers().forEach(layer -> createLayer(store, layer, rules));
+    if (auth.isEnabled()) {
+      grantAccess(store, auth, rules);
+    } else if (!request.given().getSkipRoles()) {
+      findings.warn("no roles are created, because authentication is disabled");
+    }
+    return this;
+  }
+
+  /** The checks that need other threads or members. They only add findings. */
+  List<ApplicationStep> checks() {
+    return checks;
+  }
+
+  List<ApplicationStep> steps() {
+    return steps;
+  }
+
+  Findings findings() {
+    return findings;
+  }
+
+  /** Call it once, after the checks and any steps. */
+  ApplicationCreateResponse.Builder response() {
+    return response
+        .addAllFindings(findings.all())
+        .addAllUsers(request.layout().users(context.member().applier().auth(), caller));
+  }
+
+  private <T> T extension(Class<T> type) {
+    return context.useCases().extensions().get(type);
+  }
+
+  /** The response shows what the application has, so it also takes read permission. */
+  private void checkPermissions(AuthState auth) {
+    if (request.needsRoot()) {
+      auth.checkRoot(caller);
+    }
+    for (String prefix : keys.ownPrefixes()) {
+      auth.checkKeys(caller, KeyRange.prefix(prefix), AccessKind.READ);
+    }
+    for (String layer : request.layout().layers()) {
+      auth.checkKeys(caller, KeyRange.single(Key.of(layer)), AccessKind.WRITE);
+    }
+  }
+
+  private boolean anyKey(StoreView store, Predicate<String> wanted) {
+    boolean[] found = {false};
+    for (String prefix : keys.ownPrefixes()) {
+      store.forEach(
+          KeyRange.prefix(prefix),
+          false,
+          pair -> found[0] |= wanted.test(Key.of(pair.key()).toString()));
+    }
+    return found[0];
+  }
+
+  static boolean exists(StoreView store, Key key) {
+    boolean[] found = {false};
+    store.forEach(KeyRange.single(key), false, pair -> found[0] = true);
+    return found[0];
+  }
+
+  private void checkConflicts(AuthState auth, List<DraftService.Rule> rules, boolean hasValues) {
+    if (!auth.isEnabled()) {
+      if (!request.credentials().isEmpty() || !request.rules().isEmpty()) {
+        findings.refuse(
+            Kind.OTHER,
+            "users and approval rules require authentication",
+            "Enable it with holdfast auth init.");
+      }
+      return;
+    }
+    String editors = request.layout().role("", ApplicationGrant.Kind.EDITOR);
+    if (hasValues && !request.given().getAdopt() && !auth.roles().containsKey(editors)) {
+      findings.refuse(
+          Kind.CONFLICT,
+          "the application " + keys.application() + " already exists",
+          "Choose another name, or give it roles with holdfast role grant-application.");
+    }
+    for (DraftService.Rule wanted : request.rules()) {
+      if (rules.stream()
+          .anyMatch(one -> one.prefix().equals(wanted.prefix()) && !one.equals(wanted))) {
+        findings.refuse(
+            Kind.CONFLICT,
+            wanted.prefix() + " already has an approval rule with other approvers",
+            "Do not ask for this rule, or remove the other with holdfast approval remove.");
+      }
+    }
+  }
+
+  private void warnOfMisspelling(StoreView store) {
+    context
+        .directory(store, caller)
+        .nearest(keys)
+        .ifPresent(
+            meant ->
+                findings.add(
+                    Kind.MISSPELLING,
+                    false,
+                    "the name "
+                        + keys.application()
+                        + " is close to that of the application "
+                        + meant,
+                    "Check the spelling."));
+  }
+
+  private void encrypt(StoreView store, boolean hasValues) {
+    if (!Descriptions.encryptionOf(context.member(), keys).equals(Descriptions.ENCRYPTED)) {
+      EncryptionService encryption = extension(EncryptionService.class);
+      checks.add(who -> encryption.check().exceptionally(this::refuseEncryption));
+      add("encryption at rest", who -> encryption.encrypt(who.caller(), keys));
+      if (hasValues) {
+        findings.warn(
+            "existing values stay unencrypted until you run holdfast encryption rewrite for the"
+                + " application");
+      }
+    }
+    response.addNotes("New values are encrypted at rest.");
+    // An application that exists, even without values, keeps its masking.
+    if (!response.getExisted() && !exists(store, Key.of(UnmaskedKeys.ALL))) {
+      steps.add(createKey(Key.of(UnmaskedKeys.of(keys.target()))));
+    }
+  }
+
+  private <T> T refuseEncryption(Throwable failure) {
+    if (Causes.unwrap(failure) instanceof StoreException refusal
+        && refusal.error().code() == StatusCode.FAILED_PRECONDITION) {
+      findings.refuse(
+          Kind.ENCRYPTION,
+          "cannot encrypt the application: " + refusal.summary(),
+          "All members must be running with the key.");
+      return null;
+    }
+    throw new CompletionException(Causes.unwrap(failure));
+  }
+
+  private Optional<CreationRecord> recordOf(StoreView store) {
+    List<CreationRecord> found = new ArrayList<>();
+    store.forEach(
+        KeyRange.single(CreationRecord.keyOf(keys)),
+        true,
+        pair -> CreationRecord.decode(pair.value()).ifPresent(found::add));
+    return found.stream().findFirst();
+  }
+
+  private void record(Optional<CreationRecord> recorded) {
+    Set<String> profiles = new LinkedHashSet<>();
+    recorded.ifPresent(one -> profiles.addAll(one.profiles()));
+    if (profiles.addAll(request.layout().allProfiles()) || recorded.isEmpty()) {
+      byte[] value = new CreationRecord(List.copyOf(profiles)).encode();
+      steps.add(write(List.of(), Command.Put.of(CreationRecord.keyOf(keys), value)));
+    }
+  }
+
+  /** An empty key that ends with a slash shows the layer in the console, and is not a property. */
+  private void createLayer(StoreView store, String layer, List<DraftService.Rule> rules) {
+    if (exists(store, Key.of(layer))) {
+      return;
+    }
+    if (rules.stream()
+        .map(DraftService.Rule::prefix)
+        .anyMatch(prefix -> layer.startsWith(prefix) || keys.target().startsWith(prefix))) {
+      response.addNotes(
+          "An approval rule covers " + layer + ", so it has no key until it has a value.");
+    } else {
+      add("layer " + layer, createKey(Key.of(layer)));
+    }
+  }
+
+  private ApplicationStep createKey(Key key) {
+    Compare missing =
+        Compare.number(KeyRange.single(key), Compare.Target.CREATE, Compare.Relation.EQUAL, 0);
+    return write(List.of(missing), Command.Put.of(key, new byte[0]));
+  }
+
+  private ApplicationStep write(List<Compare> conditions, Operation operation) {
+    return ApplicationStep.writing(context.useCases().keyValues(), conditions, List.of(operation));
+  }
+
+  /** The rules follow their roles, and precede the users whom they restrict. */
+  private void grantAccess(StoreView store, AuthState auth, List<DraftService.Rule> existing) {
+    AccessCreation access = new AccessCreation(context, request, auth, this);
+    if (!request.given().getSkipRoles()) {
+      access.addRoles();
+    }
+    for (DraftService.Rule rule : request.rules()) {
+      if (!existing.contains(rule)) {
+        add(
+            "approval rule " + rule.prefix(),
+            who -> extension(DraftService.class).requireApproval(who.caller(), rule));
+      }
+      note("Changes under " + rule.prefix() + " need approval.");
+    }
+    if (!request.given().getSkipRoles()) {
+      request.layout().profiles().forEach(profile -> access.addUsers(store, profile));
+    }
+  }
+
+  /** Adds something that is missing, such as {@code role shop-editors}. */
+  void add(String part, ApplicationStep step) {
+    response.addParts(part);
+    steps.add(step);
+  }
+
+  void note(String sentence) {
+    response.addNotes(sentence);
+  }
+}

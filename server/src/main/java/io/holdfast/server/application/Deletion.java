@@ -1,0 +1,150 @@
+package io.holdfast.server.application;
+
+import io.holdfast.api.holdfastpb.ApplicationDeleteResponse;
+import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
+import io.holdfast.server.member.usecase.ApplicationDeletion.Stage;
+import io.holdfast.server.member.usecase.ApplicationStep;
+import io.holdfast.server.member.usecase.CreationRecord;
+import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.reserved.CompanionKey;
+import io.holdfast.server.reserved.UnmaskedKeys;
+import io.holdfast.server.service.Extensions;
+import io.holdfast.server.service.KeyValueService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The deletion of an application: the parts of the other features, and those that belong to none.
+ * Its record is written before its keys are deleted, and stays until its history is purged, so that
+ * an interrupted deletion is found again.
+ */
+record Deletion(ApplicationDeletion parts, List<ApplicationStep> steps, Findings findings) {
+  /** Runs inside {@code ClientWork}. */
+  static Deletion plan(FeatureContext context, ApplicationDeletion parts) {
+    ApplicationKeys keys = parts.application();
+    Extensions extensions = context.useCases().extensions();
+    KeyValueService store = context.useCases().keyValues();
+    extensions.all(ApplicationDeletion.Part.class).forEach(part -> part.addTo(parts));
+    List<DraftService.Rule> rules =
+        extensions.get(DraftService.class).rules(parts.store(), parts.caller()).stream()
+            .filter(rule -> rule.concerns(keys))
+            .toList();
+    boolean recorded = Creation.exists(parts.store(), CreationRecord.keyOf(keys));
+    addKeys(parts, store, rules, recorded);
+    addCoordination(parts, store);
+    new AccessDeletion(context, parts).add();
+    Findings findings = new Findings();
+    if (parts.descriptions().isEmpty() && !recorded) {
+      findings.refuse(Kind.NOT_FOUND, "there is no application " + keys.target(), "");
+    } else if (parts.instances() > 0) {
+      findings.refuse(
+          Kind.IN_USE,
+          keys.application() + " has " + parts.instances() + " running instance(s)",
+          "Stop them first. One that was killed counts until its lease expires.");
+    } else if (parts.hasActiveRollout()) {
+      findings.refuse(
+          Kind.IN_USE, keys.application() + " has a rollout in progress", "Abort it first.");
+    }
+    List<ApplicationStep> steps = new ArrayList<>(parts.steps());
+    steps.add(
+        ApplicationStep.deleting(store, List.of(KeyRange.single(CreationRecord.keyOf(keys)))));
+    return new Deletion(parts, steps, findings);
+  }
+
+  /** Under a wider approval rule, which stays, only a draft can delete the keys of the layers. */
+  private static void addKeys(
+      ApplicationDeletion parts,
+      KeyValueService store,
+      List<DraftService.Rule> rules,
+      boolean recorded) {
+    ApplicationKeys keys = parts.application();
+    Map<String, Integer> values = new TreeMap<>();
+    boolean hasFolders = false;
+    for (KeyValue pair : parts.keysUnder(keys.ownPrefixes())) {
+      String key = Key.of(pair.key()).toString();
+      boolean isValue = keys.ownLayerOf(key).isPresent();
+      hasFolders |= !isValue;
+      values.merge(keys.layerOf(key).orElse(keys.profilesPrefix()), isValue ? 1 : 0, Integer::sum);
+    }
+    values.forEach(
+        (layer, count) ->
+            parts.describe(
+                Stage.KEYS, "layer " + layer + " with " + ApplicationDeletion.keys(count)));
+    List<KeyRange> ranges = new ArrayList<>();
+    ranges.add(KeyRange.single(Key.of(UnmaskedKeys.of(keys.target()))));
+    if (rules.stream().allMatch(rule -> keys.isOwn(rule.prefix()))) {
+      keys.ownPrefixes().forEach(own -> ranges.add(KeyRange.prefix(own)));
+    } else if (hasFolders) {
+      parts.warn("the empty folders of the layers stay, because a wider approval rule covers them");
+    }
+    parts.run(Stage.KEYS, ApplicationStep.deleting(store, ranges));
+    if (!recorded) {
+      // A full store refuses this put, and deleting an application is a way to free space.
+      List<Operation> put =
+          List.of(
+              Command.Put.of(CreationRecord.keyOf(keys), new CreationRecord(List.of()).encode()));
+      parts.run(
+          Stage.APPROVAL_RULES,
+          ApplicationStep.writing(store, List.of(), put).doneIf(EtcdError.NO_SPACE));
+    }
+  }
+
+  private static void addCoordination(ApplicationDeletion parts, KeyValueService store) {
+    CoordinationKeys keys =
+        new CoordinationKeys(parts.application().root(), parts.application().application());
+    Set<String> prefixes = new TreeSet<>(Set.of(keys.own()));
+    int[] count = {parts.keysUnder(List.of(keys.own())).size()};
+    parts
+        .store()
+        .forEach(
+            KeyRange.prefix(keys.services()),
+            false,
+            pair -> {
+              String key = Key.of(pair.key()).toString();
+              if (keys.isInstance(key) && CompanionKey.owner(pair.key()).isEmpty()) {
+                int profile = keys.services().length();
+                prefixes.add(keys.instances(key.substring(profile, key.indexOf('/', profile))));
+                count[0]++;
+              }
+            });
+    if (count[0] > 0) {
+      parts.describe(
+          Stage.COORDINATION,
+          "locks, elections, jobs and registrations in " + ApplicationDeletion.keys(count[0]));
+      prefixes.forEach(
+          prefix ->
+              parts.run(
+                  Stage.COORDINATION,
+                  ApplicationStep.deleting(store, List.of(KeyRange.prefix(prefix)))));
+    }
+  }
+
+  /** Call it once, after the steps if they run, because they add warnings. */
+  ApplicationDeleteResponse.Builder response() {
+    ApplicationDeleteResponse.Builder response = ApplicationDeleteResponse.newBuilder();
+    if (findings.all().stream().noneMatch(one -> one.getKind() == Kind.NOT_FOUND)) {
+      response
+          .addAllParts(parts.descriptions())
+          .addParts(
+              parts.keepRevisions()
+                  ? "history"
+                  : "history, and the earlier revisions of all keys in the store");
+      parts.warnings().forEach(findings::warn);
+    }
+    return response.addAllFindings(findings.all());
+  }
+}

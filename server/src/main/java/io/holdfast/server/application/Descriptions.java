@@ -1,0 +1,167 @@
+package io.holdfast.server.application;
+
+import io.holdfast.api.holdfastpb.ApplicationDescribeResponse;
+import io.holdfast.api.holdfastpb.ApplicationInfo;
+import io.holdfast.api.holdfastpb.ApplicationListResponse;
+import io.holdfast.api.holdfastpb.InstanceCredentials;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Role;
+import io.holdfast.server.input.ApplicationGrant;
+import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.ApplicationDirectory;
+import io.holdfast.server.member.usecase.ApplicationDirectory.Origin;
+import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.ClusterMember;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Lists and describes the applications that one caller may know, inside {@code ClientWork}. */
+final class Descriptions {
+  static final String ENCRYPTED = "application";
+
+  private static final long ITEM_BYTES = 500;
+
+  private final MemberContext member;
+  private final Caller caller;
+  private final ApplicationDirectory directory;
+  private final List<DraftService.Rule> rules;
+
+  Descriptions(FeatureContext context, StoreView store, Caller caller) {
+    this.member = context.member();
+    this.caller = caller;
+    this.directory = context.directory(store, caller);
+    this.rules = context.useCases().extensions().get(DraftService.class).rules(store, caller);
+  }
+
+  /** Whether the new values of all its layers are encrypted at rest, or of some, or of none. */
+  static String encryptionOf(MemberContext member, ApplicationKeys keys) {
+    List<KeyRange> ranges = member.config().encryption().rules().ranges();
+    List<KeyRange> own = keys.ownPrefixes().stream().map(KeyRange::prefix).toList();
+    if (own.stream().allMatch(one -> ranges.stream().anyMatch(range -> range.containsAll(one)))) {
+      return ENCRYPTED;
+    }
+    return own.stream().anyMatch(one -> ranges.stream().anyMatch(one::overlaps))
+        ? "partial"
+        : "none";
+  }
+
+  ApplicationListResponse.Builder list(Optional<String> prefix) {
+    ApplicationListResponse.Builder response = ApplicationListResponse.newBuilder();
+    Set<String> roots =
+        prefix
+            .map(ProfileLayers::asFolder)
+            .map(Set::of)
+            .orElseGet(() -> directory.roots(member.applier().undo().layers().roots()));
+    for (String root : roots) {
+      for (String name : directory.applications(root)) {
+        ApplicationInfo info = infoOf(new ApplicationKeys(root, name));
+        WorkMeter.hold(ITEM_BYTES + 4L * info.getSerializedSize());
+        response.addApplications(info);
+      }
+    }
+    return response;
+  }
+
+  /** It parses no document, so a profile that only a section of one names is not listed. */
+  private ApplicationInfo infoOf(ApplicationKeys keys) {
+    Set<String> profiles = new TreeSet<>(directory.layerProfiles(keys));
+    for (Origin origin : List.of(Origin.CREATION, Origin.SCHEMAS, Origin.INSTANCES)) {
+      profiles.addAll(directory.profiles(keys, origin));
+    }
+    WorkMeter.spend(rules.size());
+    return ApplicationInfo.newBuilder()
+        .setPrefix(keys.root())
+        .setName(keys.application())
+        .addAllProfiles(profiles)
+        .addAllApprovalRules(
+            rules.stream()
+                .filter(rule -> rule.concerns(keys))
+                .map(DraftService.Rule::prefix)
+                .toList())
+        .setEncryption(mayReadSome(keys) ? encryptionOf(member, keys) : "none")
+        .build();
+  }
+
+  private boolean mayReadSome(ApplicationKeys keys) {
+    AuthState auth = member.applier().auth();
+    return keys.ownPrefixes().stream()
+        .anyMatch(own -> auth.allowsSome(caller, KeyRange.prefix(own), AccessKind.READ));
+  }
+
+  ApplicationDescribeResponse.Builder describe(
+      ApplicationKeys keys, boolean spring, String caFile, List<ClusterMember> members) {
+    AuthState auth = member.applier().auth();
+    ApplicationInfo info = infoOf(keys);
+    // The settings keep the order of the creation.
+    Set<String> profiles = new LinkedHashSet<>(directory.profiles(keys, Origin.CREATION));
+    profiles.addAll(info.getProfilesList());
+    Layout layout = Layout.of(keys, List.copyOf(profiles), auth);
+    ApplicationDescribeResponse.Builder response =
+        ApplicationDescribeResponse.newBuilder()
+            .setApplication(info)
+            .setExists(directory.applications(keys.root()).contains(keys.application()))
+            .addAllUsers(auth.isEnabled() ? layout.users(auth, caller) : List.of())
+            .addAllRoles(auth.isRoot(caller) ? rolesOf(keys, auth) : List.of());
+    new Settings(
+            withRoles(layout, auth),
+            spring,
+            auth.isEnabled(),
+            mayReadSome(keys) ? pods(layout, auth) : Map.of(),
+            caFile)
+        .of(members)
+        .ifPresent(response::setSettings);
+    return response;
+  }
+
+  /** The URL of a profile that has no role yet could not connect. */
+  private static Layout withRoles(Layout layout, AuthState auth) {
+    List<List<String>> groups =
+        layout.groups().stream()
+            .filter(group -> auth.roles().containsKey(instanceRole(layout, group.get(0))))
+            .toList();
+    return groups.isEmpty() ? layout : new Layout(layout.keys(), groups);
+  }
+
+  private static String instanceRole(Layout layout, String profile) {
+    return layout.role(profile, ApplicationGrant.Kind.INSTANCE);
+  }
+
+  /** The profiles whose instances have a service account, and no user of their own. */
+  private static Map<String, InstanceCredentials> pods(Layout layout, AuthState auth) {
+    Map<String, String> accounts = new HashMap<>();
+    auth.users().values().stream()
+        .filter(user -> Layout.isServiceAccount(user.name()))
+        .forEach(user -> user.roles().forEach(role -> accounts.put(role, user.name())));
+    Map<String, InstanceCredentials> pods = new HashMap<>();
+    for (String profile : layout.profiles()) {
+      String account = accounts.get(instanceRole(layout, profile));
+      if (account != null && !auth.users().containsKey(layout.user(profile))) {
+        pods.put(profile, InstanceCredentials.newBuilder().addServiceAccounts(account).build());
+      }
+    }
+    return pods;
+  }
+
+  private static List<String> rolesOf(ApplicationKeys keys, AuthState auth) {
+    return auth.roles().values().stream()
+        .filter(
+            role ->
+                role.permissions().stream()
+                    .anyMatch(one -> AccessDeletion.isWithin(one, keys.ownPrefixes())))
+        .map(Role::name)
+        .toList();
+  }
+}

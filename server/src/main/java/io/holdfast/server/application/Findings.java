@@ -1,0 +1,66 @@
+package io.holdfast.server.application;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import io.holdfast.api.holdfastpb.ApplicationFinding;
+import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The refusals and warnings of one operation, which adds them in one step after the other. */
+final class Findings {
+  private static final int QUOTED_CHARS_MAX = 120;
+
+  private final List<ApplicationFinding> all = new ArrayList<>();
+
+  void refuse(Kind kind, String message, String remedy) {
+    add(kind, true, message, remedy);
+  }
+
+  void invalid(String what, String value, String remedy) {
+    refuse(Kind.INVALID, "invalid " + what + ": \"" + quoted(value) + "\"", remedy);
+  }
+
+  void warn(String message) {
+    add(Kind.OTHER, false, message, "");
+  }
+
+  void add(Kind kind, boolean refusal, String message, String remedy) {
+    all.add(
+        ApplicationFinding.newBuilder()
+            .setKind(kind)
+            .setRefusal(refusal)
+            .setMessage(message)
+            .setRemedy(remedy)
+            .build());
+  }
+
+  /** Bounds a user's text, because a refusal must fit in a gRPC status. */
+  static String quoted(String text) {
+    return Ascii.truncate(
+        CharMatcher.javaIsoControl().replaceFrom(text, ' '), QUOTED_CHARS_MAX, "...");
+  }
+
+  boolean hasRefusal() {
+    return all.stream().anyMatch(ApplicationFinding::getRefusal);
+  }
+
+  List<ApplicationFinding> all() {
+    return List.copyOf(all);
+  }
+
+  /** Throws the first refusal, if there is one. */
+  void requireNone() {
+    for (ApplicationFinding one : all) {
+      if (one.getRefusal()) {
+        throw new StoreException(
+            one.getKind() == Kind.INVALID
+                ? EtcdError.INVALID_APPLICATION
+                : EtcdError.APPLICATION_STATE,
+            (one.getMessage() + ". " + one.getRemedy()).strip());
+      }
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.holdfast.server.application;
+
+import io.holdfast.api.holdfastpb.InstanceUser;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Role;
+import io.holdfast.server.auth.User;
+import io.holdfast.server.input.ApplicationGrant;
+import io.holdfast.server.input.ApplicationGrant.Kind;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.reserved.RecordKeys;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The names of an application's layers, roles and users.
+ *
+ * @param groups the profiles that are active together; the first of each names its role and user
+ */
+record Layout(ApplicationKeys keys, List<List<String>> groups) {
+  /** The user name prefix that the chart gives the cluster's issuer. */
+  private static final String SERVICE_ACCOUNT = "k8s:system:serviceaccount:";
+
+  private static final String DELETED_USERS = RecordKeys.FOLDER + "deleted-users/";
+  private static final List<Kind> TEAM = List.of(Kind.EDITOR, Kind.APPROVER, Kind.VIEWER);
+
+  /** Reads the groups from the instance roles: each reads the layers of its whole group. */
+  static Layout of(ApplicationKeys keys, List<String> profiles, AuthState auth) {
+    Layout names = new Layout(keys, List.of());
+    Map<String, Role> roles = new LinkedHashMap<>();
+    for (String profile : profiles) {
+      Optional.ofNullable(auth.roles().get(names.role(profile, Kind.INSTANCE)))
+          .ifPresent(role -> roles.put(profile, role));
+    }
+    Map<String, List<String>> groups = new LinkedHashMap<>();
+    profiles.forEach(profile -> groups.put(profile, new ArrayList<>(List.of(profile))));
+    roles.forEach(
+        (first, role) ->
+            role.permissions().stream()
+                .flatMap(one -> keys.profileOf(Key.of(one.range().start()).toString()).stream())
+                .filter(other -> profiles.contains(other) && !roles.containsKey(other))
+                .forEach(
+                    other -> {
+                      groups.get(first).add(other);
+                      groups.remove(other);
+                    }));
+    boolean readsAll = roles.isEmpty() && auth.roles().containsKey(names.role("", Kind.INSTANCE));
+    return new Layout(keys, readsAll ? List.of() : List.copyOf(groups.values()));
+  }
+
+  /** The first profile of each group. Without any it is the empty text, which reads all layers. */
+  List<String> profiles() {
+    return groups.isEmpty() ? List.of("") : groups.stream().map(group -> group.get(0)).toList();
+  }
+
+  /** Returns a profile and those that are active with it. */
+  List<String> group(String profile) {
+    return groups.stream()
+        .filter(group -> group.get(0).equals(profile))
+        .findFirst()
+        .orElse(List.of(profile));
+  }
+
+  /** The profiles of all groups. */
+  List<String> allProfiles() {
+    return groups.stream().flatMap(List::stream).distinct().toList();
+  }
+
+  List<String> layers() {
+    return Stream.concat(Stream.of(""), allProfiles().stream()).map(keys::layer).toList();
+  }
+
+  /** By role, its access to the layers. Throws IllegalArgumentException for a reserved prefix. */
+  Map<String, ApplicationGrant> grants() {
+    Map<String, ApplicationGrant> roles = new LinkedHashMap<>();
+    TEAM.forEach(kind -> roles.put(role("", kind), grant(kind, List.of("*"))));
+    for (String profile : profiles()) {
+      roles.put(
+          role(profile, Kind.INSTANCE),
+          grant(Kind.INSTANCE, profile.isEmpty() ? List.of("*") : group(profile)));
+    }
+    return roles;
+  }
+
+  /** By role, all its permissions by prefix. */
+  Map<String, SortedMap<String, AccessKind>> permissions() {
+    Map<String, SortedMap<String, AccessKind>> roles = new LinkedHashMap<>();
+    grants().forEach((role, grant) -> roles.put(role, permissionsOf(grant)));
+    for (String profile : profiles()) {
+      // Only the first profile of a group, because other groups may share the rest.
+      List<String> own = List.of(profile.isEmpty() ? CoordinationKeys.DEFAULT_PROFILE : profile);
+      roles.get(role(profile, Kind.INSTANCE)).putAll(permissionsOf(grant(Kind.COORDINATOR, own)));
+    }
+    String secrets = new SchemaKey(keys.target(), SchemaKey.Kind.SECRET, "").key();
+    for (Kind kind : List.of(Kind.EDITOR, Kind.APPROVER)) {
+      roles.get(role("", kind)).put(secrets, AccessKind.READ_WRITE);
+    }
+    return roles;
+  }
+
+  static SortedMap<String, AccessKind> permissionsOf(ApplicationGrant grant) {
+    SortedMap<String, AccessKind> all = new TreeMap<>();
+    grant.permissions().forEach((prefix, kind) -> all.put(prefix, AccessKind.valueOf(kind.name())));
+    return all;
+  }
+
+  private ApplicationGrant grant(Kind kind, List<String> profiles) {
+    return new ApplicationGrant(kind, keys.root(), keys.application(), profiles);
+  }
+
+  String role(String profile, Kind kind) {
+    return user(profile) + "-" + kind.name().toLowerCase(Locale.ROOT) + "s";
+  }
+
+  String user(String profile) {
+    return profile.isEmpty() ? keys.application() : keys.application() + "-" + profile;
+  }
+
+  /** Describes the user of each group. Only root learns whether it exists. */
+  List<InstanceUser> users(AuthState auth, Caller caller) {
+    List<InstanceUser> users = new ArrayList<>();
+    for (String profile : profiles()) {
+      Optional<User> found =
+          Optional.ofNullable(auth.users().get(user(profile))).filter(any -> auth.isRoot(caller));
+      users.add(
+          InstanceUser.newBuilder()
+              .setProfile(profile)
+              .setGroup(String.join("+", group(profile)))
+              .setName(user(profile))
+              .setRole(role(profile, Kind.INSTANCE))
+              .setExists(found.isPresent())
+              .addAllRoles(found.map(User::roles).orElse(List.of()))
+              .build());
+    }
+    return users;
+  }
+
+  /** Returns the user of a service account that is given as NAMESPACE/NAME. */
+  static String serviceAccountUser(String account) {
+    return SERVICE_ACCOUNT + account.replace('/', ':');
+  }
+
+  static boolean isServiceAccount(String user) {
+    return user.startsWith(SERVICE_ACCOUNT);
+  }
+
+  /** Returns the key that marks a user of a deleted application, whose password must not return. */
+  static Key deletedUser(String user) {
+    return Key.of(DELETED_USERS + user);
+  }
+}

@@ -1,0 +1,332 @@
+package io.holdfast.server.application;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.holdfast.api.holdfastpb.PromotedKey;
+import io.holdfast.api.holdfastpb.PromotionResponse;
+import io.holdfast.api.holdfastpb.PropertiesResponse;
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.Literals;
+import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.reserved.CompanionKey;
+import io.holdfast.server.reserved.DefaultTtlLeases;
+import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.rest.v1.PropertyUpdate;
+import io.holdfast.server.service.Secrecy;
+import io.holdfast.server.service.SecretService;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * The changes that give one folder the values of another, without the secrets of either. Used once,
+ * inside {@code ClientWork}.
+ */
+final class Promotion {
+  private static final String TEXT = "text/plain; charset=utf-8";
+  private static final long CHANGE_BYTES = 400;
+
+  /** A value for a key of the target, from the key {@code origin}. */
+  private record Offer(Octets origin, StoredValue value) {}
+
+  private final PromotionScope scope;
+  private final StoreView store;
+  private final AuthState auth;
+  private final Caller caller;
+  private final SecretService secrets;
+  private final Map<Octets, StoredValue> stored = new HashMap<>();
+  private final Map<Octets, Offer> offered = new TreeMap<>();
+  private final Set<Octets> removed = new TreeSet<>();
+  private final Set<Octets> leased = new HashSet<>();
+  private final Set<String> secretGroups = new HashSet<>();
+  private final List<DraftService.Write> writes = new ArrayList<>();
+  private final PromotionResponse.Builder response = PromotionResponse.newBuilder();
+
+  Promotion(FeatureContext context, StoreView store, Caller caller, PromotionScope scope) {
+    this.scope = scope;
+    this.store = store;
+    this.auth = context.member().applier().auth();
+    this.caller = caller;
+    this.secrets = context.useCases().extensions().get(SecretService.class);
+    String layer = scope.layers().prefixOf(scope.target()).orElse(scope.target());
+    boolean mayRead =
+        auth.isUnrestricted(caller) || auth.allows(caller, KeyRange.prefix(layer), AccessKind.READ);
+    stored.putAll(readFolder(mayRead ? layer : scope.target()));
+  }
+
+  /** Offers all keys of the source. */
+  Promotion ofKeys() {
+    Map<Octets, StoredValue> source = readFolder(scope.source());
+    if (source.isEmpty()) {
+      throw new StoreException(
+          EtcdError.APPLICATION_STATE,
+          "there are no keys under " + Findings.quoted(scope.source()));
+    }
+    source.forEach((key, value) -> offered.put(scope.inTarget(key), new Offer(key, value)));
+    if (scope.request().getReplace()) {
+      stored.keySet().stream()
+          .filter(key -> scope.isInTarget(key) && !offered.containsKey(key))
+          .forEach(removed::add);
+    }
+    return plan();
+  }
+
+  /** Offers the selected properties, as the source's profiles resolve them. */
+  Promotion ofProperties(PropertiesResponse source, PropertiesResponse target) {
+    List<PropertyUpdate.Write> copies;
+    try {
+      copies = PropertyUpdate.copying(source, target, scope.request().getPropertiesList());
+    } catch (Problem refusal) {
+      throw new StoreException(
+          EtcdError.APPLICATION_STATE,
+          Findings.quoted(refusal.title()) + ": " + Findings.quoted(refusal.getMessage()));
+    }
+    Map<String, StoredValue> origins = new HashMap<>();
+    for (PropertyUpdate.Write copy : copies) {
+      Octets key = Octets.utf8(copy.key());
+      if (copy.secret()) {
+        secretGroups.add(groupOf(key));
+      }
+      if (copy.action().equals("copy")) {
+        StoredValue origin = origins.computeIfAbsent(copy.source(), this::readKey);
+        offered.put(key, new Offer(Octets.utf8(copy.source()), valueOf(copy, origin, key)));
+      } else if (stored.containsKey(key)) {
+        removed.add(key);
+      }
+    }
+    return plan();
+  }
+
+  /** A value gets a content type only if applications would not read it as it is without one. */
+  private StoredValue valueOf(PropertyUpdate.Write copy, StoredValue origin, Octets key) {
+    String text = copy.value();
+    Optional<String> type = Optional.ofNullable(stored.get(key)).flatMap(StoredValue::contentType);
+    if (origin.isLiteral() && Literals.isExpanded(text)) {
+      type = Optional.of(StoredValue.LITERAL);
+    } else if (text.startsWith("\ufeff") || text.endsWith("\n") || text.endsWith("\r")) {
+      type = Optional.of(StoredValue.VERBATIM);
+    } else if (type.equals(Optional.of(StoredValue.LITERAL)) && Literals.isExpanded(text)) {
+      type = Optional.of(TEXT);
+    }
+    return new StoredValue(Octets.utf8(text), type, origin.modRevision());
+  }
+
+  private Map<Octets, StoredValue> readFolder(String folder) {
+    auth.checkKeys(caller, KeyRange.prefix(folder), AccessKind.READ);
+    return read(KeyRange.prefix(folder));
+  }
+
+  /** The caller has read it as the source of a property, at an earlier revision. */
+  private StoredValue readKey(String name) {
+    Octets key = Octets.utf8(name);
+    byte[] end =
+        key.concat(Octets.of(CompanionKey.suffix())).concat(Octets.utf8("\0")).toByteArray();
+    StoredValue found = WorkMeter.part(() -> read(KeyRange.of(key.toByteArray(), end)).get(key));
+    if (found == null) {
+      throw changedMeanwhile();
+    }
+    return new StoredValue(Octets.EMPTY, found.contentType(), found.modRevision());
+  }
+
+  static StoreException changedMeanwhile() {
+    return new StoreException(
+        EtcdError.DRAFT_CONFLICT,
+        "the source or the target has changed; review the promotion again");
+  }
+
+  /** A content type follows its key, and counts only if both were written together. */
+  private Map<Octets, StoredValue> read(KeyRange range) {
+    Map<Octets, StoredValue> values = new HashMap<>();
+    store.forEach(
+        range,
+        true,
+        pair -> {
+          Optional<Octets> owner = CompanionKey.owner(pair.key()).map(Octets::of);
+          if (owner.isPresent()) {
+            values.computeIfPresent(owner.get(), (key, held) -> withType(held, pair));
+            return;
+          }
+          Octets key = Octets.of(pair.key());
+          values.put(
+              key, new StoredValue(Octets.of(pair.value()), Optional.empty(), pair.modRevision()));
+          if (pair.leaseId() != 0 && !DefaultTtlLeases.contains(pair.leaseId())) {
+            leased.add(key);
+          }
+        });
+    return values;
+  }
+
+  private static StoredValue withType(StoredValue held, KeyValue type) {
+    return held.modRevision() == type.modRevision()
+        ? new StoredValue(
+            held.value(), Optional.of(Octets.of(type.value()).toString()), held.modRevision())
+        : held;
+  }
+
+  private Promotion plan() {
+    findSecrets();
+    Set<Octets> excluded =
+        scope.request().getExcludedKeysList().stream()
+            .map(Octets::utf8)
+            .collect(Collectors.toSet());
+    for (Octets key : new TreeSet<>(Sets.union(offered.keySet(), removed))) {
+      if (isLeftOut(key) || excluded.contains(key)) {
+        offered.remove(key);
+        removed.remove(key);
+      }
+    }
+    Map<Octets, StoredValue> kept = new HashMap<>(stored);
+    kept.keySet().removeAll(removed);
+    Layers layers = scope.layers();
+    KeyUpdate update =
+        KeyUpdate.replacing(
+            stored,
+            KeyUpdate.merged(kept, Maps.transformValues(offered, Offer::value), layers),
+            layers);
+    Hasher id = Hashing.sha256().newHasher();
+    update.changes().forEach((key, value) -> add(key, value, update, id));
+    response
+        .addAllNotes(update.notes())
+        .setOrderConflict(update.conflicts().isEmpty() ? "" : update.describeConflicts())
+        .setAtomic(!update.overlaps().isEmpty())
+        .setPreviewId(id.hash().toString().substring(0, 24));
+    return this;
+  }
+
+  /**
+   * A value is a secret if it would be one on either side, and so is every spelling of its name.
+   */
+  private void findSecrets() {
+    List<Octets> keys = new ArrayList<>();
+    List<SecretService.Value> values = new ArrayList<>();
+    BiConsumer<Octets, StoredValue> ask =
+        (key, held) -> {
+          for (Octets place : List.of(key, scope.inSource(key))) {
+            keys.add(key);
+            values.add(new SecretService.Value(place.toString(), held.value(), held.contentType()));
+          }
+        };
+    offered.forEach((key, offer) -> ask.accept(key, offer.value()));
+    Maps.filterKeys(stored, scope::isInTarget).forEach(ask);
+    List<Secrecy> answers = secrets.classify(caller, scope.root(), values);
+    for (int index = 0; index < answers.size(); index++) {
+      Octets key = keys.get(index);
+      Secrecy answer = answers.get(index);
+      // In an application that encryption masks, nobody has told the secrets from the rest yet.
+      if (answer.isMasked()) {
+        secretGroups.add(groupOf(key));
+        String layer = scope.layers().prefixOf(key.toString()).orElse("");
+        answer.properties().forEach(name -> secretGroups.add(groupOf(layer, name)));
+      }
+    }
+  }
+
+  /** Equal for the spellings of a property, and for the elements of a list. */
+  private String groupOf(Octets key) {
+    String name = key.toString();
+    return scope
+        .layers()
+        .prefixOf(name)
+        .flatMap(
+            layer ->
+                PropertyName.of(name.substring(layer.length())).map(one -> groupOf(layer, one)))
+        .orElse(name);
+  }
+
+  private static String groupOf(String layer, String property) {
+    return layer + Dialect.SPRING.visible(ListNames.root(ProfileNames.plain(property)));
+  }
+
+  /** Records why a key that would change stays as it is. */
+  private boolean isLeftOut(Octets key) {
+    String name = key.toString();
+    // The key of a folder gives no property.
+    if (name.endsWith("/") && scope.layers().prefixOf(name).isPresent()) {
+      return true;
+    }
+    Optional<Offer> offer = Optional.ofNullable(offered.get(key));
+    if (secretGroups.contains(groupOf(key))) {
+      if (!stored.containsKey(key)
+          || offer.filter(one -> one.value.sameAs(stored.get(key))).isEmpty()) {
+        response.addSecretKeys(name);
+      }
+      return true;
+    }
+    if (!stored.containsKey(key) && offer.filter(one -> leased.contains(one.origin)).isPresent()) {
+      response.addLeasedKeys(bytes(key));
+      return true;
+    }
+    return false;
+  }
+
+  private void add(Octets key, Optional<StoredValue> value, KeyUpdate update, Hasher id) {
+    // A duplicate is deleted even if it has a lease, because it could win otherwise.
+    if (value.isEmpty() && leased.contains(key) && !update.duplicates().contains(key)) {
+      response.addLeasedKeys(bytes(key));
+      return;
+    }
+    WorkMeter.hold(CHANGE_BYTES + 4L * key.length());
+    PromotedKey.Builder change = PromotedKey.newBuilder().setKey(bytes(key));
+    if (value.isEmpty()) {
+      change.setRequired(!removed.contains(key));
+    } else if (update.rewritten().contains(key) || !offered.containsKey(key)) {
+      change
+          .setSource(bytes(key))
+          .setSourceRevision(stored.get(key).modRevision())
+          .setRequired(true);
+    } else {
+      Offer offer = offered.get(key);
+      change.setSource(bytes(offer.origin)).setSourceRevision(offer.value.modRevision());
+      if (scope.request().getPropertiesCount() > 0) {
+        change
+            .setValue(offer.value.value().toString())
+            .setContentType(offer.value.contentType().orElse(""));
+      }
+    }
+    long modRevision = stored.containsKey(key) ? stored.get(key).modRevision() : 0;
+    byte[] encoded = change.build().toByteArray();
+    id.putInt(encoded.length).putBytes(encoded).putLong(modRevision);
+    response.addChanges(change);
+    writes.add(new DraftService.Write(key, value, modRevision));
+  }
+
+  private static ByteString bytes(Octets key) {
+    return ByteString.copyFrom(key.toByteArray());
+  }
+
+  List<DraftService.Write> writes() {
+    return writes;
+  }
+
+  PromotionResponse.Builder response() {
+    return response;
+  }
+}

@@ -1,0 +1,118 @@
+package io.holdfast.server.application;
+
+import com.google.common.collect.Iterables;
+import io.holdfast.api.holdfastpb.PromotionRequest;
+import io.holdfast.api.holdfastpb.PropertiesRequest;
+import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.input.CommaList;
+import io.holdfast.server.reserved.RecordKeys;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The two folders of a valid request for a promotion.
+ *
+ * @param source with its slash; for properties, the highest layer of the source's profiles
+ */
+record PromotionScope(PromotionRequest request, String source, String target) {
+  private static final int FOLDER_CHARS_MAX = 1_000;
+
+  static PromotionScope of(PromotionRequest request) {
+    String source = checked(request.getSource());
+    String target = checked(request.getTarget());
+    PromotionScope scope = new PromotionScope(request, source, target);
+    if (request.getPropertiesCount() > 0) {
+      Optional<ApplicationKeys> application = scope.wholeLayer(source).map(Layer::owner);
+      if (application.isEmpty()
+          || !application.equals(scope.wholeLayer(target).map(Layer::owner))
+          || request.getReplace()
+          || request.getPropertiesList().contains("")) {
+        throw invalid(
+            "named properties are promoted between two layers of one application, without replace");
+      }
+      scope = new PromotionScope(request, scope.highestLayer(source), scope.highestLayer(target));
+    }
+    if (!request.getPreview() && scope.targetLayer().isEmpty()) {
+      throw invalid(
+          "a draft needs a target in a layer, such as config/shop,prod/; outside config/, give the"
+              + " prefix");
+    }
+    return scope;
+  }
+
+  /** The values of some records are hidden even from those who may read the keys. */
+  private static String checked(String name) {
+    String folder = ProfileLayers.asFolder(name);
+    if (folder.isEmpty()
+        || folder.startsWith(RecordKeys.FOLDER)
+        || folder.length() > FOLDER_CHARS_MAX) {
+      throw invalid(
+          "the source and the target must be folders of up to 1,000 characters outside "
+              + RecordKeys.FOLDER);
+    }
+    return folder;
+  }
+
+  private static StoreException invalid(String detail) {
+    return new StoreException(EtcdError.INVALID_APPLICATION, detail);
+  }
+
+  Optional<String> root() {
+    return Optional.of(request.getPrefix()).filter(any -> request.hasPrefix());
+  }
+
+  Layers layers() {
+    return Layers.of(root());
+  }
+
+  Optional<Layer> targetLayer() {
+    return layerOf(target);
+  }
+
+  private Optional<Layer> layerOf(String folder) {
+    return root().flatMap(root -> Layer.of(folder, root)).or(() -> Layer.of(folder));
+  }
+
+  private Optional<Layer> wholeLayer(String folder) {
+    return layerOf(folder).filter(layer -> layer.prefix().equals(folder));
+  }
+
+  private String highestLayer(String folder) {
+    Layer layer = layerOf(folder).orElseThrow();
+    return layer.owner().layer(Iterables.getLast(profilesOf(layer), ""));
+  }
+
+  private static List<String> profilesOf(Layer layer) {
+    return CommaList.of(layer.profile().orElse(""));
+  }
+
+  /** Asks for the effective properties of the request's source or target, with their values. */
+  PropertiesRequest propertiesOf(String folder) {
+    Layer layer = layerOf(ProfileLayers.asFolder(folder)).orElseThrow();
+    return PropertiesRequest.newBuilder()
+        .setPrefix(layer.root())
+        .setApplication(layer.application())
+        .addAllProfiles(profilesOf(layer))
+        .setReveal(true)
+        .setMaskEncrypted(true)
+        .build();
+  }
+
+  boolean isInTarget(Octets key) {
+    return key.startsWith(Octets.utf8(target));
+  }
+
+  Octets inTarget(Octets sourceKey) {
+    return Octets.utf8(target).concat(sourceKey.dropFirst(Octets.utf8(source).length()));
+  }
+
+  Octets inSource(Octets targetKey) {
+    return Octets.utf8(source).concat(targetKey.dropFirst(Octets.utf8(target).length()));
+  }
+}

@@ -1,0 +1,45 @@
+package io.holdfast.server.application;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Compare;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.member.usecase.ApplicationStep;
+import io.holdfast.server.member.usecase.CreationRecord;
+import io.holdfast.server.mvcc.EarlierVersions;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.KeyValueService;
+import io.holdfast.server.service.Requester;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Removes the record of a purged application that has no keys left. The command line of earlier
+ * releases deletes an application step by step, and knows only the purge.
+ */
+record RecordPurge(KeyValueService store) implements ApplicationRecords {
+  @Override
+  public CompletionStage<Removal> remove(Caller caller, String application) {
+    ApplicationKeys keys = ApplicationKeys.of(application);
+    List<Compare> empty =
+        keys.ownPrefixes().stream()
+            .map(KeyRange::prefix)
+            .map(own -> Compare.number(own, Compare.Target.CREATE, Compare.Relation.EQUAL, 0))
+            .toList();
+    Operation delete = new Command.DeleteRange(KeyRange.single(CreationRecord.keyOf(keys)), false);
+    return ApplicationStep.writing(store, empty, List.of(delete))
+        .run(Requester.of(caller))
+        .thenApply(done -> new Removal(0, List.of(), List.of()));
+  }
+
+  @Override
+  public List<String> folders() {
+    return List.of();
+  }
+
+  /** A record has only the names of profiles. */
+  @Override
+  public void findEarlierVersions(String application, EarlierVersions versions) {}
+}

@@ -1,0 +1,160 @@
+package io.holdfast.server.application;
+
+import io.holdfast.api.holdfastpb.ApplicationSettings;
+import io.holdfast.api.holdfastpb.InstanceCredentials;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
+import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.service.ClusterMember;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * The lines for an application's application.properties. Every client shows these.
+ *
+ * @param credentials by the first profile of a group; a profile may be missing
+ * @param caFile empty if the Java runtime trusts the members' CA
+ */
+record Settings(
+    Layout layout,
+    boolean spring,
+    boolean authenticated,
+    Map<String, InstanceCredentials> credentials,
+    String caFile) {
+  private static final List<String> COMMON =
+      List.of(
+          "holdfast.config.report=true",
+          "holdfast.config.publish-schema=true",
+          "holdfast.config.local-cache=true",
+          "holdfast.config.busy-timeout=2m",
+          "holdfast.config.driver.followMembers=true",
+          "holdfast.config.in-tests=disabled",
+          "holdfast.config.in-dev-mode=read-only",
+          "# Where Kubernetes or systemd starts the process again, rollouts can restart it:",
+          "# holdfast.config.restart=exit",
+          "# After a failed start, a service can use its last good values, which may be outdated:",
+          "# holdfast.config.on-failed-start=last-good");
+
+  private static final String URL = "holdfast.config.url";
+  private static final String COORDINATION = "holdfast.config.coordination-profile";
+  private static final String POD_SECRETS = "/var/run/secrets/holdfast/";
+
+  /** Reads the framework of a request, and adds a refusal for an unknown one. */
+  static boolean isSpring(String framework, Findings findings) {
+    if (!Set.of("", "microprofile", "spring").contains(framework)) {
+      findings.invalid("framework", framework, "Use microprofile or spring.");
+    }
+    return framework.equals("spring");
+  }
+
+  /**
+   * Uses the advertised URLs, because the caller's endpoint may be one member or a proxy. Empty if
+   * there is none.
+   */
+  Optional<ApplicationSettings> of(List<ClusterMember> members) {
+    boolean tls = !hosts(members, "https://").isEmpty();
+    return Optional.of(hosts(members, tls ? "https://" : "http://"))
+        .filter(hosts -> !hosts.isEmpty())
+        .map(
+            hosts ->
+                ApplicationSettings.newBuilder()
+                    .setDependency(
+                        "io.holdfast:holdfast-"
+                            + (spring ? "spring-boot-starter" : "config-source"))
+                    .addAllLines(lines(profile -> url(profile, hosts, tls)))
+                    .setTls(tls)
+                    .build());
+  }
+
+  private static String hosts(List<ClusterMember> members, String scheme) {
+    return members.stream()
+        .filter(member -> !member.learner())
+        .flatMap(
+            member -> member.clientUrls().stream().filter(url -> url.startsWith(scheme)).limit(1))
+        .map(url -> url.substring(scheme.length()).replaceFirst("/$", ""))
+        .sorted()
+        .collect(Collectors.joining(","));
+  }
+
+  private List<String> lines(UnaryOperator<String> urlOf) {
+    List<String> ownUrls =
+        layout.profiles().stream().filter(one -> authenticated && !one.isEmpty()).toList();
+    List<String> lines = new ArrayList<>();
+    for (String profile : ownUrls) {
+      if (spring) {
+        lines.add("#---");
+        lines.add("spring.config.activate.on-profile=" + profile);
+      }
+      lines.add(under(profile, URL) + "=" + urlOf.apply(profile));
+      // Otherwise, the name of the user tells which profile of the group is the first.
+      if (layout.group(profile).size() > 1 && isInPod(profile)) {
+        lines.add(under(profile, COORDINATION) + "=" + profile);
+      }
+    }
+    // The last document has no profile, so lines that are added later apply to all of them.
+    if (spring) {
+      lines.add("#---");
+    }
+    if (ownUrls.isEmpty()) {
+      lines.add(URL + "=" + urlOf.apply(""));
+      if (authenticated) {
+        lines.add(COORDINATION + "=" + CoordinationKeys.DEFAULT_PROFILE);
+      }
+    }
+    lines.add("holdfast.config.application=" + layout.keys().application());
+    if (!layout.keys().root().equals(Layer.DEFAULT_ROOT)) {
+      lines.add("holdfast.config.prefix=" + layout.keys().root());
+    }
+    lines.addAll(COMMON);
+    return lines;
+  }
+
+  private String under(String profile, String name) {
+    return spring ? name : ProfileNames.under(profile, name);
+  }
+
+  private InstanceCredentials credentialsOf(String profile) {
+    return credentials.getOrDefault(profile, InstanceCredentials.getDefaultInstance());
+  }
+
+  private boolean isInPod(String profile) {
+    return credentialsOf(profile).getServiceAccountsCount() > 0;
+  }
+
+  private String url(String profile, String hosts, boolean tls) {
+    List<String> parameters = new ArrayList<>();
+    if (tls) {
+      parameters.add("tls=verify-full");
+      String trusted = isInPod(profile) ? POD_SECRETS + "ca.crt" : caFile;
+      if (!trusted.isEmpty()) {
+        parameters.add("rootcert=" + encoded(trusted));
+      }
+    }
+    String user = "";
+    if (isInPod(profile)) {
+      parameters.add("tokenFile=" + POD_SECRETS + "token");
+    } else if (authenticated) {
+      user = encoded(layout.user(profile)) + "@";
+      String file = credentialsOf(profile).getPasswordFile();
+      if (!file.isEmpty()) {
+        parameters.add("passwordFile=" + encoded(file));
+      }
+    }
+    return "etcd://"
+        + user
+        + hosts
+        + (parameters.isEmpty() ? "" : "?" + String.join("&", parameters));
+  }
+
+  /** Leaves no character that a URL, a properties file or an expression would interpret. */
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
+  }
+}

@@ -1,0 +1,166 @@
+package io.holdfast.server.member.usecase;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.reserved.CompanionKey;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * All that belongs to one application, with the steps that delete it. Each feature that stores
+ * something for applications registers a {@link Part}. The parts fill it inside {@code ClientWork},
+ * for a caller who is root, and change nothing themselves.
+ */
+public final class ApplicationDeletion {
+  private static final long ENTRY_BYTES = 300;
+
+  /** A feature's extension. */
+  @FunctionalInterface
+  public interface Part {
+    void addTo(ApplicationDeletion deletion);
+  }
+
+  /** The order of the steps and of their descriptions. */
+  public enum Stage {
+    /** The values that only an approved draft may delete. Nothing else changes before that. */
+    APPROVED_VALUES,
+    APPROVAL_RULES,
+    KEYS,
+    SCHEMAS,
+    COORDINATION,
+    ROLLOUTS,
+    WEBHOOKS,
+    /** The earlier stages write to the history. */
+    HISTORY,
+    TENANTS,
+    ACCESS,
+    /** Whatever is written until here is still encrypted. */
+    ENCRYPTION
+  }
+
+  private final StoreView store;
+  private final Caller caller;
+  private final ApplicationKeys application;
+  private final boolean keepRevisions;
+  private final Map<Stage, List<String>> descriptions = new EnumMap<>(Stage.class);
+  private final Map<Stage, List<ApplicationStep>> steps = new EnumMap<>(Stage.class);
+  private final Set<String> rolesInUse = new HashSet<>();
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private long instances;
+  private boolean rollingOut;
+
+  public ApplicationDeletion(
+      StoreView store, Caller caller, ApplicationKeys application, boolean keepRevisions) {
+    this.store = store;
+    this.caller = caller;
+    this.application = application;
+    this.keepRevisions = keepRevisions;
+  }
+
+  public StoreView store() {
+    return store;
+  }
+
+  public Caller caller() {
+    return caller;
+  }
+
+  public ApplicationKeys application() {
+    return application;
+  }
+
+  /** Whether the earlier versions of the keys stay readable. */
+  public boolean keepRevisions() {
+    return keepRevisions;
+  }
+
+  /** Returns the keys under some prefixes, without their values and content types. */
+  public List<KeyValue> keysUnder(List<String> prefixes) {
+    List<KeyValue> found = new ArrayList<>();
+    for (String prefix : prefixes) {
+      store.forEach(
+          KeyRange.prefix(prefix),
+          false,
+          pair -> {
+            if (CompanionKey.owner(pair.key()).isEmpty()) {
+              WorkMeter.hold(ENTRY_BYTES + pair.key().length);
+              found.add(pair);
+            }
+          });
+    }
+    return found;
+  }
+
+  /** Returns a number of keys for a description, such as {@code 1 key}. */
+  public static String keys(int count) {
+    return count + (count == 1 ? " key" : " keys");
+  }
+
+  /** Adds something that the preview lists, such as {@code role shop-editors}, with its step. */
+  public void add(Stage stage, String description, ApplicationStep step) {
+    describe(stage, description);
+    run(stage, step);
+  }
+
+  public void describe(Stage stage, String description) {
+    WorkMeter.hold(ENTRY_BYTES + 2L * description.length());
+    descriptions.computeIfAbsent(stage, first -> new ArrayList<>()).add(description);
+  }
+
+  public void run(Stage stage, ApplicationStep step) {
+    steps.computeIfAbsent(stage, first -> new ArrayList<>()).add(step);
+  }
+
+  /** Reports something that the deletion leaves behind or waits for. A step may call this too. */
+  public void warn(String message) {
+    warnings.add(message);
+  }
+
+  /** Keeps a role that something outside the application refers to. */
+  public void keepRole(String name) {
+    rolesInUse.add(name);
+  }
+
+  /** Reports running instances, which prevent the deletion. Two parts may count the same ones. */
+  public void foundInstances(long count) {
+    instances = Math.max(instances, count);
+  }
+
+  /** Reports a rollout in progress, which prevents the deletion. */
+  public void foundActiveRollout() {
+    rollingOut = true;
+  }
+
+  public List<String> descriptions() {
+    return descriptions.values().stream().flatMap(List::stream).toList();
+  }
+
+  public List<ApplicationStep> steps() {
+    return steps.values().stream().flatMap(List::stream).toList();
+  }
+
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  public boolean keepsRole(String name) {
+    return rolesInUse.contains(name);
+  }
+
+  public long instances() {
+    return instances;
+  }
+
+  public boolean hasActiveRollout() {
+    return rollingOut;
+  }
+}

@@ -1,0 +1,53 @@
+package io.holdfast.server.member.usecase;
+
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Compare;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.error.Causes;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.KeyValueService;
+import io.holdfast.server.service.Requester;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * One change in the creation or deletion of an application. It starts when the previous one has
+ * completed, on any thread, and must not block. It runs again if users or roles change meanwhile.
+ */
+@FunctionalInterface
+public interface ApplicationStep {
+  CompletionStage<?> run(Requester who);
+
+  /** The same step, for which this error means that another request has done its work. */
+  default ApplicationStep doneIf(EtcdError error) {
+    return who ->
+        run(who)
+            .<Object>thenApply(result -> result)
+            .exceptionallyCompose(
+                failure ->
+                    Causes.unwrap(failure) instanceof StoreException refusal
+                            && refusal.error() == error
+                        ? CompletableFuture.completedStage(null)
+                        : CompletableFuture.failedStage(failure));
+  }
+
+  /** A transaction that passes all write checks. */
+  static ApplicationStep writing(
+      KeyValueService keys, List<Compare> conditions, List<Operation> operations) {
+    return who ->
+        keys.as(who.caller())
+            .writing(who.exemptions(), who.annotation().message(), who.notes())
+            .txn(new Command.Txn(conditions, operations, List.of()));
+  }
+
+  /** Deletes the ranges in one revision. */
+  static ApplicationStep deleting(KeyValueService keys, List<KeyRange> ranges) {
+    return writing(
+        keys,
+        List.of(),
+        ranges.stream().<Operation>map(range -> new Command.DeleteRange(range, false)).toList());
+  }
+}

@@ -1,0 +1,61 @@
+package io.holdfast.server.member.usecase;
+
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.service.Requester;
+import io.holdfast.server.service.Response;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The drafts and approval rules that other features work with. */
+public interface DraftService {
+  /**
+   * An approval rule.
+   *
+   * @param approverRole empty if any other user who may write the keys can approve
+   */
+  record Rule(String prefix, String approverRole) {
+    /** Whether it is within the application, or around it. */
+    public boolean concerns(ApplicationKeys application) {
+      return application.isOwn(prefix) || application.target().startsWith(prefix);
+    }
+  }
+
+  /**
+   * A put, or a delete if there is no value.
+   *
+   * @param modRevision the revision that the key must still have; 0 if it must not exist
+   */
+  record Write(Octets key, Optional<StoredValue> value, long modRevision) {}
+
+  /**
+   * A draft to create.
+   *
+   * @param leftOut the keys that were not copied because they hold secrets; its plan names them
+   */
+  record Proposal(
+      String name,
+      ApplicationKeys application,
+      String message,
+      List<Write> writes,
+      List<String> leftOut) {}
+
+  /**
+   * A draft that was created.
+   *
+   * @param reference its name and environment, such as {@code release@shop,prod}
+   */
+  record Created(String reference, String id, boolean needsApproval) {}
+
+  /** Returns the rules that the caller may see. Call it inside {@code ClientWork}. */
+  List<Rule> rules(StoreView store, Caller caller);
+
+  /** Sets a rule. Requires root. */
+  CompletionStage<?> requireApproval(Caller caller, Rule rule);
+
+  CompletionStage<Response<Created>> create(Requester who, Proposal proposal);
+}

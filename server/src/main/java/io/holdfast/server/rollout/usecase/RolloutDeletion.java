@@ -1,0 +1,202 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
+import io.holdfast.server.member.usecase.ApplicationDeletion.Stage;
+import io.holdfast.server.member.usecase.ApplicationStep;
+import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.ApprovalRule;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.LayerAlerts;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.usecase.RolloutUseCases.ChangeSet;
+import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
+import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
+import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Requester;
+import io.holdfast.server.service.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * Deletes the approval rules, drafts, rollouts and alerts of a deleted application. Values under an
+ * approval rule are deleted first, by a draft like any other.
+ */
+record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
+    implements ApplicationDeletion.Part {
+  private static final String DRAFT = "delete-application";
+
+  @Override
+  public void addTo(ApplicationDeletion deletion) {
+    RolloutReader reader = new RolloutReader(deletion.store());
+    ApplicationKeys application = deletion.application();
+    List<Rollout> own = new ArrayList<>();
+    Queries queries = new Queries(steps, reader, steps.permissions(deletion.caller()));
+    for (Status status : queries.list(application.target(), false)) {
+      Rollout one = status.rollout();
+      if (one.isActive()) {
+        deletion.foundActiveRollout();
+      }
+      if (one.target().equals(application.target())) {
+        own.add(one);
+        String kind = one.state() == Rollout.State.DRAFT ? "draft " : "rollout ";
+        deletion.describe(Stage.ROLLOUTS, kind + one.title());
+      }
+    }
+    deletion.run(Stage.ROLLOUTS, who -> deleteRollouts(who, application));
+    if (addRules(deletion, reader)) {
+      addValues(deletion, reader, own);
+    }
+    addAlerts(deletion, reader);
+    deletion.foundInstances(countReports(deletion));
+  }
+
+  /** Returns whether any rule protects the values. */
+  private boolean addRules(ApplicationDeletion deletion, RolloutReader reader) {
+    ApplicationKeys application = deletion.application();
+    boolean protectsValues = false;
+    for (ApprovalRule rule : reader.rules()) {
+      protectsValues |=
+          new DraftService.Rule(rule.prefix(), rule.approverRole()).concerns(application);
+      if (application.isOwn(rule.prefix())) {
+        deletion.add(
+            Stage.APPROVAL_RULES,
+            "approval rule " + rule.prefix(),
+            who -> rollouts.changeRule(who.caller(), rule.prefix(), Optional.empty()));
+      } else {
+        deletion.keepRole(rule.approverRole());
+      }
+    }
+    return protectsValues;
+  }
+
+  /** Keeps the draft of an earlier attempt, with its approval, if it deletes exactly these keys. */
+  private void addValues(ApplicationDeletion deletion, RolloutReader reader, List<Rollout> own) {
+    ApplicationKeys application = deletion.application();
+    List<Change> deletes =
+        deletion.keysUnder(application.ownPrefixes()).stream()
+            .filter(pair -> application.ownLayerOf(Key.of(pair.key()).toString()).isPresent())
+            .map(
+                pair ->
+                    new Change(
+                        Key.of(pair.key()),
+                        Optional.empty(),
+                        Optional.empty(),
+                        OptionalLong.of(pair.modRevision())))
+            .toList();
+    if (deletes.isEmpty()) {
+      return;
+    }
+    Set<Key> keys = deletes.stream().map(Change::key).collect(Collectors.toSet());
+    Optional<Name> earlier =
+        own.stream()
+            .filter(one -> one.title().equals(DRAFT) && one.state() == Rollout.State.DRAFT)
+            .filter(one -> one.draft().keys() == keys.size())
+            .filter(
+                one ->
+                    reader.changes(one.draft()).stream()
+                        .allMatch(
+                            change ->
+                                keys.contains(change.key())
+                                    && change.after().isEmpty()
+                                    && !reader.conflicts(change)))
+            .map(RolloutDeletion::nameOf)
+            .findFirst();
+    deletion.run(
+        Stage.APPROVED_VALUES,
+        who -> {
+          NewDraft draft =
+              new NewDraft(DRAFT, application.target(), who.annotation().message(), true);
+          return earlier
+              .map(name -> rollouts.get(who, name))
+              .orElseGet(() -> rollouts.create(who, draft, new ChangeSet(0, 0, deletes)))
+              .thenCompose(found -> publish(who, found.body()));
+        });
+  }
+
+  private CompletionStage<Response<Status>> publish(Requester who, Status draft) {
+    if (draft.needsApproval() && !who.has(Exemption.EMERGENCY)) {
+      throw new StoreException(
+          EtcdError.APPROVAL_REQUIRED,
+          "nothing is deleted yet: the draft "
+              + DRAFT
+              + "@"
+              + draft.draftId()
+              + " needs approval. Repeat the deletion once another user has approved it; any"
+              + " change to the values requires a new approval");
+    }
+    return rollouts.start(who, nameOf(draft.rollout()), List.of(), 0);
+  }
+
+  /** Lists them again, because the deletion of the values may have added one. */
+  private CompletionStage<?> deleteRollouts(Requester who, ApplicationKeys application) {
+    return rollouts
+        .list(who, application.target(), false)
+        .thenCompose(
+            found -> {
+              CompletionStage<?> done = CompletableFuture.completedStage(null);
+              for (Status one : found.body()) {
+                if (one.rollout().target().equals(application.target())) {
+                  ApplicationStep delete = same -> rollouts.delete(same, nameOf(one.rollout()));
+                  done =
+                      done.thenCompose(
+                          earlier -> delete.doneIf(EtcdError.NO_SUCH_ROLLOUT).run(who));
+                }
+              }
+              return done;
+            });
+  }
+
+  private void addAlerts(ApplicationDeletion deletion, RolloutReader reader) {
+    FiringAlerts alerts = new FiringAlerts(steps, reader);
+    deletion.application().ownPrefixes().stream()
+        .flatMap(own -> reader.keys(KeyRange.prefix(LayerAlerts.PREFIX + own)).stream())
+        .map(pair -> Key.of(pair.key()))
+        .filter(
+            key -> WorkMeter.part(() -> alerts.find(key).flatMap(LayerAlerts::value).isPresent()))
+        .map(key -> LayerAlerts.layerOf(key.toString()))
+        .distinct()
+        .forEach(
+            layer ->
+                deletion.add(
+                    Stage.ROLLOUTS,
+                    "alerts of " + layer,
+                    who -> rollouts.alerts().clear(who, layer, "")));
+  }
+
+  /** The key of a report lacks the root, under which another application may have the same name. */
+  private static long countReports(ApplicationDeletion deletion) {
+    ApplicationKeys application = deletion.application();
+    RolloutReader reader = new RolloutReader(deletion.store());
+    String target = JsonText.of(application.target());
+    return deletion.keysUnder(List.of(ReportKey.prefixOf(application.application()))).stream()
+        .filter(
+            key ->
+                WorkMeter.part(
+                    () ->
+                        reader
+                            .pair(Key.of(key.key()))
+                            .filter(one -> Key.of(one.value()).toString().contains(target))
+                            .isPresent()))
+        .count();
+  }
+
+  private static Name nameOf(Rollout rollout) {
+    return new Name(rollout.name(), rollout.draft().id());
+  }
+}

@@ -1,0 +1,26 @@
+package io.holdfast.server.tenant;
+
+import io.holdfast.server.auth.Tenant;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.usecase.ApplicationDeletion;
+import io.holdfast.server.member.usecase.ApplicationStep;
+
+/** Deletes the tenants within a deleted application, and keeps the owner roles of the others. */
+record TenantDeletion(MemberContext member, TenantUseCases tenants)
+    implements ApplicationDeletion.Part {
+  @Override
+  public void addTo(ApplicationDeletion deletion) {
+    for (Tenant tenant : member.applier().auth().tenants().byName().values()) {
+      if (deletion.application().isOwn(tenant.prefix().toString())) {
+        ApplicationStep delete = who -> tenants.delete(who.caller(), tenant.name());
+        deletion.add(
+            ApplicationDeletion.Stage.TENANTS,
+            "tenant " + tenant.name(),
+            delete.doneIf(EtcdError.TENANT_NOT_FOUND));
+      } else {
+        deletion.keepRole(tenant.owner());
+      }
+    }
+  }
+}
