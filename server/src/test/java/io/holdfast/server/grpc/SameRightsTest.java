@@ -112,6 +112,8 @@ class SameRightsTest {
           "/api/v1/instances",
           // ConsoleRoutesTest covers edits of properties.
           "/api/v1/property-update",
+          // SameSecretsTest covers what it says of values.
+          "/api/v1/masks",
           // ApplicationOperationsTest covers these three.
           "/api/v1/application",
           "/api/v1/applications",

@@ -61,7 +61,7 @@ class EveryChangeIsAuditedTest {
 
   private static final Pattern READING_RESOURCES =
       Pattern.compile(
-          "`(GET .*|POST /api/v1/((layer|property)-update|parse|check|plan|preview|schemas/check.*))`");
+          "`(GET .*|POST /api/v1/((layer|property)-update|parse|masks|check|plan|preview|schemas/check.*))`");
   private static final Pattern READING_PAGES =
       Pattern.compile(
           "/(health|version|(livez|readyz)(/.*)?|console/?|console/sso.json|swagger|v3/openapi.json)");

@@ -482,6 +482,9 @@ final class SampleRequests {
     questions.put(
         "`POST /api/v1/property-update`",
         token -> doors.byAddress("POST", "/api/v1/property-update", edited, token));
+    String masked = "{\"values\":[{\"key\":\"own/key\",\"value\":\"\"}]}";
+    questions.put(
+        "`POST /api/v1/masks`", token -> doors.byAddress("POST", "/api/v1/masks", masked, token));
     ofRolloutResources(questions);
     ofApplicationResources(questions);
     return questions;

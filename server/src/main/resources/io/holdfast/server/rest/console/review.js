@@ -86,12 +86,16 @@ const attachesLease = ({before, after, lease}) => Boolean(after && lease) && lea
 /**
  * Shows changes in a dialog. Resolves with APPLIED, with DRAFTED after it has opened the draft's page, or with undefined.
  *
- * @param {string[]} notes are shown above the changes
- * @param {string} prefix the one under which applications have their folders, if it is known
- * @param update says where the changes come from, so that the member can keep the properties; see layers.js
- * @param correct instead of `update`: resolves with the corrections for the selected changes, and may add `createDraft`
- * @param {string} message is proposed for the history
- * @param replaced the draft that the changes are a new version of
+ * @param {string} title
+ * @param {string} verb
+ * @param {object[]} changes
+ * @param {object} [options]
+ * @param {string[]} [options.notes] are shown above the changes
+ * @param {string} [options.prefix] the one under which applications have their folders, if it is known
+ * @param {object} [options.update] says where the changes come from, so that the member can keep the properties; see layers.js
+ * @param {Function} [options.correct] instead of `update`: resolves with the corrections for the selected changes, and may add `createDraft`
+ * @param {string} [options.message] is proposed for the history
+ * @param {object} [options.replaced] the draft that the changes are a new version of
  */
 export async function review(title, verb, changes, {notes = [], prefix, update, correct: given, message = '', replaced} = {}) {
   const root = prefix ?? await prefixOf([...changes.map(({key}) => key), ...(update?.keys ?? []).map(name => update.target + name)]);
