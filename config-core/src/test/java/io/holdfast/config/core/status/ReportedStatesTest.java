@@ -37,12 +37,13 @@ class ReportedStatesTest {
   @Test
   void whatDoesNotFitHasNoState() {
     Random random = new Random(1);
+    List<State> choices = List.of(State.values());
     List<Optional<State>> forms = new ArrayList<>();
     for (int round = 0; round < 60; round++) {
       List<Evidence> all = new ArrayList<>();
-      State usual = State.values()[random.nextInt(State.values().length)];
+      State usual = choices.get(random.nextInt(choices.size()));
       for (int number = random.nextInt(600); number > 0; number--) {
-        State state = random.nextInt(20) > 0 ? usual : State.values()[random.nextInt(6)];
+        State state = random.nextInt(20) > 0 ? usual : choices.get(random.nextInt(choices.size()));
         all.add(new Evidence("größe".repeat(4) + number, state, number % 50 == 0 ? "by" : ""));
       }
       ReportedStates states = ReportedStates.of(all);

@@ -23,8 +23,9 @@ import org.springframework.core.env.PropertySource;
  */
 final class EffectiveValues {
   private final Sources sources;
-  private final Map<Values, Index> stored = new IdentityHashMap<>();
-  private final Map<ConfigurableEnvironment, List<Index>> below = new IdentityHashMap<>();
+  private final IdentityHashMap<Values, Index> stored = new IdentityHashMap<>();
+  private final IdentityHashMap<ConfigurableEnvironment, List<Index>> below =
+      new IdentityHashMap<>();
 
   /** The texts of one source, by what they are compared together with and by their names. */
   private static final class Index {
