@@ -66,10 +66,13 @@ final class BeanEvidence implements Readers {
       }
     }
     facts.possiblyKeptBy(code.possibleReadersOf(name, points));
+    // After a change, the findings have each reader that has run with another value.
+    boolean compared = seen.changed() && !seen.derived();
     // A dependent bean may never have been created; a mapping is injected without a lookup.
     boolean needsLookup =
         points.stream().anyMatch(code::isTriedByCreation)
             || (!readers.isEmpty()
+                && !compared
                 && points.stream().noneMatch(ValuePoint.Group.class::isInstance));
     if (!points.isEmpty() && (!needsLookup || seen.lookedUp())) {
       facts.used(titles);

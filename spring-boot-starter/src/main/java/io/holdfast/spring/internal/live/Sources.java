@@ -54,8 +54,10 @@ record Sources(
       ConfigurableEnvironment environment, String name, PropertySource<?> below) {
     String list =
         ListNames.elements(name).stream().findFirst().map(ListNames.Element::list).orElse(name);
+    // A copy: Boot reuses the text for the next lookup, which must not count as an enumeration.
     ConfigurationPropertyName whole =
-        ConfigurationPropertyName.adapt(list.contains("[") ? list : Names.dashed(list), '.');
+        ConfigurationPropertyName.adapt(
+            new StringBuilder(list.contains("[") ? list : Names.dashed(list)), '.');
 
     for (PropertySource<?> source : environment.getPropertySources()) {
       if (source.equals(below)) {
