@@ -65,7 +65,7 @@ await play({
     await open('promote/config/shop,dev/');
     await textbox('Target folder').fill('config/shop,prod');
     await button('Review changes').click();
-    await see('Left out because they hold secrets: config/shop,prod/db.password', dialog);
+    await see('Left out because they hold secrets: db.password', dialog);
     await see('only through an approved draft', dialog);
     assert.deepEqual(await dialog.locator('.change .key').allInnerTexts(), ['config/shop,prod/features.password-reset', 'config/shop,prod/size']);
     await lookAtBothSizes('operations-promote');

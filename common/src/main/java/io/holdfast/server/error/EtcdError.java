@@ -205,9 +205,10 @@ public enum EtcdError {
   NO_AUDIT(
       StatusCode.FAILED_PRECONDITION,
       "holdfast: the audit log is disabled on this member: start it with --audit-log=FILE"),
-  /** This and the next have no counterparts in etcd, which knows no applications. */
+  /** This and the next two have no counterparts in etcd, which knows no applications. */
   INVALID_APPLICATION(StatusCode.INVALID_ARGUMENT, "holdfast: invalid application or promotion"),
   APPLICATION_STATE(StatusCode.FAILED_PRECONDITION, "holdfast: nothing was changed"),
+  APPLICATION_CONFLICT(StatusCode.FAILED_PRECONDITION, "holdfast: the application is incomplete"),
   /** Has no counterpart in etcd. The detail names the cause and the remedy. */
   HISTORY_UNAVAILABLE(StatusCode.FAILED_PRECONDITION, "holdfast: history not available"),
   AUTHENTICATION_IS_NOT_ENABLED(

@@ -32,6 +32,19 @@ final class SecretForms {
               + ("(?=[\"']?+" + NO_SWITCH + "[^\\s-])"),
           Pattern.CASE_INSENSITIVE);
 
+  /** As in Hadoop's {@code <name>fs.password</name><value>x</value>}. */
+  private static final Pattern NAMED_VALUE =
+      Pattern.compile(
+          "<(?:param-)?(?:name|key)>([^<>]{1,200}+)</[\\w-]{1,20}+>\\s{0,100}+<(?:param-)?(?:value|string)>(?="
+              + NO_SWITCH
+              + "[^<])",
+          Pattern.CASE_INSENSITIVE);
+
+  /** As in {@code curl -u name:password}; {@code -u 1000:1000} names a user and a group. */
+  private static final Pattern USER_OPTION =
+      Pattern.compile(
+          "\\b(?:curl|wget|etcdctl|holdfast)\\s[^\\n]{0,300}?(?<=\\s)(?:-u|--user)[ =]{1,20}+[\"']?+[^\\s:]{1,200}+:(?=\\S)");
+
   private static final Pattern BASIC =
       Pattern.compile("\\bbasic {1,20}+(?=((?:[a-z\\d+/]{4}){1,200}+))", Pattern.CASE_INSENSITIVE);
 
@@ -56,11 +69,25 @@ final class SecretForms {
     return IntStream.of(
             text.indexOf('<') < 0 ? -1 : end(ELEMENT, text, SecretForms::isSecretElement),
             text.indexOf('-') < 0 ? -1 : end(OPTION, text, one -> Secrets.isName(one.group(1))),
+            text.indexOf('<') < 0
+                ? -1
+                : end(NAMED_VALUE, text, one -> Secrets.isName(one.group(1))),
+            text.contains("-u") ? end(USER_OPTION, text, one -> true) : -1,
             text.indexOf(' ') < 0 ? -1 : end(BASIC, text, one -> isCredentials(one.group(1))),
             webKey ? end(PRIVATE_PART, text, one -> true) : -1)
         .filter(at -> at >= 0)
         .min()
         .orElse(-1);
+  }
+
+  /** Returns where the value starts in a line that follows the element with its name, or -1. */
+  static int startAfterName(String previous, String line) {
+    if (!previous.contains("</") || line.indexOf('<') < 0) {
+      return -1;
+    }
+    Predicate<MatchResult> wanted =
+        one -> one.end() > previous.length() && Secrets.isName(one.group(1));
+    return Math.max(-1, end(NAMED_VALUE, previous + line, wanted) - previous.length());
   }
 
   private static int end(Pattern pattern, String text, Predicate<MatchResult> wanted) {

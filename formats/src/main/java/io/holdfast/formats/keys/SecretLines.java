@@ -64,6 +64,10 @@ public final class SecretLines {
     if (form >= 0) {
       maskFrom(at, form);
     }
+    int named = at == 0 ? -1 : SecretForms.startAfterName(lines.get(at - 1), line);
+    if (named >= 0) {
+      maskFrom(at, named);
+    }
     Secrets.firstToken(lowercase).ifPresent(token -> maskRest(at, token.start()));
     for (MatchResult user : Secrets.userInfos(lowercase)) {
       add(at, user.start() + (user.group().startsWith("://") ? "://".length() : 0), user.end() - 1);

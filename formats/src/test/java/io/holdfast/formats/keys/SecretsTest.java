@@ -79,6 +79,9 @@ class SecretsTest {
           "{\n\"k\": \"hunter\",\n\"kid\": \"visible\",\n\"kty\": \"oct\"\n}",
           "visible: Basic dTpodW50ZXI= hunter",
           "visible --password hunter --port 1",
+          "<visible><name>fs.password</name><value>hunter</value></visible>",
+          "<visible>\n  <name>fs.password</name>\n  <value>hunter</value>\n</a>",
+          "curl -s -u visible:hunter https://a.example",
           "[\"visible\", \"--api-key\", \"hunter\"]",
           "Server=visible;Pass=hunter",
           "visible:\n  pass: hunter");
@@ -101,6 +104,8 @@ class SecretsTest {
             "the token is optional",
             "mailto:a@example.org",
             "Basic plan",
+            "docker run -u 1000:1000 image",
+            "<name>fs.size</name><value>1</value>",
             "basic settings",
             "run --password --verbose",
             "run --use-token true",

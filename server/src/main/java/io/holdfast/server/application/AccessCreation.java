@@ -4,10 +4,13 @@ import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.api.holdfastpb.InstanceCredentials;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
+import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.auth.User;
+import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.ApplicationGrant;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
@@ -176,8 +179,24 @@ record AccessCreation(
           "the password of the user " + user + " in " + origin + " is too short or too long",
           "Use from " + Math.max(1, shortest) + " characters to 72 bytes.");
     }
-    // If another request adds the user meanwhile, this one fails, because the password may differ.
-    creation.add("user " + user, who -> service().userAdd(who.caller(), user, password, false));
+    creation.add(
+        "user " + user,
+        who ->
+            service()
+                .userAdd(who.caller(), user, password, false)
+                .thenApply(added -> true)
+                .exceptionallyCompose(
+                    failure -> wasAddedAlike(failure, who.caller(), user, password))
+                .thenAccept(
+                    alike -> {
+                      if (!alike) {
+                        throw new StoreException(
+                            EtcdError.APPLICATION_CONFLICT,
+                            "another request has added the user "
+                                + user
+                                + " with another password; repeat the creation with that one");
+                      }
+                    }));
     if (wasDeleted) {
       creation
           .steps()
@@ -186,6 +205,14 @@ record AccessCreation(
                   context.useCases().keyValues(),
                   List.of(KeyRange.single(Layout.deletedUser(user)))));
     }
+  }
+
+  private CompletionStage<Boolean> wasAddedAlike(
+      Throwable failure, Caller caller, String user, String password) {
+    return Causes.unwrap(failure) instanceof StoreException refusal
+            && refusal.error() == EtcdError.USER_NAME_ALREADY_EXISTS
+        ? service().hasPassword(caller, user, password)
+        : CompletableFuture.failedStage(failure);
   }
 
   private void refusePassword(String message, String remedy) {

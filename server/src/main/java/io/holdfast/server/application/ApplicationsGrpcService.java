@@ -231,7 +231,7 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
             })
         .thenCompose(
             deletion ->
-                unlessPreview(who, request.getPreview(), deletion.findings(), deletion.steps())
+                unlessPreview(who, request.getPreview(), deletion.findings(), deletion.steps(steps))
                     .thenApply(done -> deletion.response()));
   }
 

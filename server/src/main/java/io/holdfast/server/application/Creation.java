@@ -10,6 +10,7 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.Causes;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StatusCode;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.ApplicationGrant;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** Finds what an application lacks, and the steps that create it. Used once. */
@@ -58,6 +60,12 @@ final class Creation {
     boolean hasValues = hasKeys && anyKey(store, key -> !key.endsWith("/"));
     Optional<CreationRecord> recorded = recordOf(store);
     response.setExisted(hasKeys || recorded.isPresent()).setAuthenticated(auth.isEnabled());
+    if (exists(store, Deletion.markerOf(keys))) {
+      findings.refuse(
+          Kind.CONFLICT,
+          "a deletion of " + keys.application() + " is in progress, or was interrupted",
+          "Wait for it to end, or repeat it.");
+    }
     checkConflicts(auth, rules, hasValues);
     warnOfMisspelling(store);
     new Settings(
@@ -86,7 +94,31 @@ final class Creation {
     } else if (!request.given().getSkipRoles()) {
       findings.warn("no roles are created, because authentication is disabled");
     }
+    if (!steps.isEmpty()) {
+      steps.add(who -> verify(who.caller(), members));
+    }
     return this;
+  }
+
+  /** A deletion may have removed what an earlier step has created, or may be about to. */
+  private CompletionStage<?> verify(Caller current, List<ClusterMember> members) {
+    return context
+        .replica()
+        .clientWork()
+        .run(
+            current,
+            () -> false,
+            store -> {
+              Creation again = new Creation(context, request, current).plan(store, members);
+              if (again.response.getPartsCount() > 0 || exists(store, Deletion.markerOf(keys))) {
+                throw new StoreException(
+                    EtcdError.APPLICATION_CONFLICT,
+                    "another request has deleted parts of "
+                        + keys.application()
+                        + "; repeat the creation when it has ended");
+              }
+              return again;
+            });
   }
 
   /** The checks that need other threads or members. They only add findings. */
@@ -190,7 +222,9 @@ final class Creation {
   private void encrypt(StoreView store, boolean hasValues) {
     if (!Descriptions.encryptionOf(context.member(), keys).equals(Descriptions.ENCRYPTED)) {
       EncryptionService encryption = extension(EncryptionService.class);
-      checks.add(who -> encryption.check().exceptionally(this::refuseEncryption));
+      checks.add(
+          who ->
+              encryption.check().thenApply(passed -> true).exceptionally(this::refuseEncryption));
       add("encryption at rest", who -> encryption.encrypt(who.caller(), keys));
       if (hasValues) {
         findings.warn(
@@ -205,14 +239,14 @@ final class Creation {
     }
   }
 
-  private <T> T refuseEncryption(Throwable failure) {
+  private boolean refuseEncryption(Throwable failure) {
     if (Causes.unwrap(failure) instanceof StoreException refusal
         && refusal.error().code() == StatusCode.FAILED_PRECONDITION) {
       findings.refuse(
           Kind.ENCRYPTION,
           "cannot encrypt the application: " + refusal.summary(),
           "All members must be running with the key.");
-      return null;
+      return false;
     }
     throw new CompletionException(Causes.unwrap(failure));
   }

@@ -17,22 +17,33 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.reserved.CompanionKey;
+import io.holdfast.server.reserved.RecordKeys;
 import io.holdfast.server.reserved.UnmaskedKeys;
 import io.holdfast.server.service.Extensions;
 import io.holdfast.server.service.KeyValueService;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * The deletion of an application: the parts of the other features, and those that belong to none.
- * Its record is written before its keys are deleted, and stays until its history is purged, so that
- * an interrupted deletion is found again.
+ * The deletion of an application: the parts of the other features, and those that belong to none. A
+ * marker key exists while it is in progress. So a creation can tell that it would be undone, and an
+ * interrupted deletion is found again.
  */
-record Deletion(ApplicationDeletion parts, List<ApplicationStep> steps, Findings findings) {
+record Deletion(FeatureContext context, ApplicationDeletion parts, Findings findings) {
+  private static final String MARKERS = RecordKeys.FOLDER + "deletions/";
+
+  /** The prefix is encoded, or the key would look like a layer. */
+  static Key markerOf(ApplicationKeys keys) {
+    return Key.of(MARKERS + URLEncoder.encode(keys.target(), StandardCharsets.UTF_8));
+  }
+
   /** Runs inside {@code ClientWork}. */
   static Deletion plan(FeatureContext context, ApplicationDeletion parts) {
     ApplicationKeys keys = parts.application();
@@ -43,8 +54,10 @@ record Deletion(ApplicationDeletion parts, List<ApplicationStep> steps, Findings
         extensions.get(DraftService.class).rules(parts.store(), parts.caller()).stream()
             .filter(rule -> rule.concerns(keys))
             .toList();
-    boolean recorded = Creation.exists(parts.store(), CreationRecord.keyOf(keys));
-    addKeys(parts, store, rules, recorded);
+    boolean recorded =
+        Stream.of(CreationRecord.keyOf(keys), markerOf(keys))
+            .anyMatch(key -> Creation.exists(parts.store(), key));
+    addKeys(parts, store, rules);
     addCoordination(parts, store);
     new AccessDeletion(context, parts).add();
     Findings findings = new Findings();
@@ -59,18 +72,48 @@ record Deletion(ApplicationDeletion parts, List<ApplicationStep> steps, Findings
       findings.refuse(
           Kind.IN_USE, keys.application() + " has a rollout in progress", "Abort it first.");
     }
-    List<ApplicationStep> steps = new ArrayList<>(parts.steps());
+    return new Deletion(context, parts, findings);
+  }
+
+  /**
+   * Once the marker is written, it plans again, to include what a creation has added until then.
+   */
+  List<ApplicationStep> steps(Steps runner) {
+    ApplicationKeys keys = parts.application();
+    KeyValueService store = context.useCases().keyValues();
+    List<ApplicationStep> steps = new ArrayList<>(parts.steps(Stage.APPROVED_VALUES));
+    List<Operation> mark = List.of(Command.Put.of(markerOf(keys), new byte[0]));
+    // A full store refuses this put, and deleting an application is a way to free space.
+    steps.add(ApplicationStep.writing(store, List.of(), mark).doneIf(EtcdError.NO_SPACE));
     steps.add(
-        ApplicationStep.deleting(store, List.of(KeyRange.single(CreationRecord.keyOf(keys)))));
-    return new Deletion(parts, steps, findings);
+        who ->
+            context
+                .replica()
+                .clientWork()
+                .run(
+                    who.caller(),
+                    () -> false,
+                    view ->
+                        plan(
+                                context,
+                                new ApplicationDeletion(
+                                    view, who.caller(), keys, parts.keepRevisions()))
+                            .parts)
+                .thenCompose(
+                    current ->
+                        runner
+                            .run(who, current.steps())
+                            .thenRun(() -> current.warnings().forEach(parts::warn))));
+    steps.add(
+        ApplicationStep.deleting(
+            store,
+            List.of(KeyRange.single(CreationRecord.keyOf(keys)), KeyRange.single(markerOf(keys)))));
+    return steps;
   }
 
   /** Under a wider approval rule, which stays, only a draft can delete the keys of the layers. */
   private static void addKeys(
-      ApplicationDeletion parts,
-      KeyValueService store,
-      List<DraftService.Rule> rules,
-      boolean recorded) {
+      ApplicationDeletion parts, KeyValueService store, List<DraftService.Rule> rules) {
     ApplicationKeys keys = parts.application();
     Map<String, Integer> values = new TreeMap<>();
     boolean hasFolders = false;
@@ -92,15 +135,6 @@ record Deletion(ApplicationDeletion parts, List<ApplicationStep> steps, Findings
       parts.warn("the empty folders of the layers stay, because a wider approval rule covers them");
     }
     parts.run(Stage.KEYS, ApplicationStep.deleting(store, ranges));
-    if (!recorded) {
-      // A full store refuses this put, and deleting an application is a way to free space.
-      List<Operation> put =
-          List.of(
-              Command.Put.of(CreationRecord.keyOf(keys), new CreationRecord(List.of()).encode()));
-      parts.run(
-          Stage.APPROVAL_RULES,
-          ApplicationStep.writing(store, List.of(), put).doneIf(EtcdError.NO_SPACE));
-    }
   }
 
   private static void addCoordination(ApplicationDeletion parts, KeyValueService store) {
@@ -143,7 +177,7 @@ record Deletion(ApplicationDeletion parts, List<ApplicationStep> steps, Findings
               parts.keepRevisions()
                   ? "history"
                   : "history, and the earlier revisions of all keys in the store");
-      parts.warnings().forEach(findings::warn);
+      parts.warnings().stream().distinct().forEach(findings::warn);
     }
     return response.addAllFindings(findings.all());
   }

@@ -15,6 +15,7 @@ import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -44,7 +45,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The changes that give one folder the values of another, without the secrets of either. Used once,
@@ -53,6 +56,10 @@ import java.util.stream.Collectors;
 final class Promotion {
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final long CHANGE_BYTES = 400;
+  private static final int WARNINGS_MAX = 10;
+
+  /** A reference without a default. */
+  private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:{}$]{1,200}+)}");
 
   /** A value for a key of the target, from the key {@code origin}. */
   private record Offer(Octets origin, StoredValue value) {}
@@ -80,6 +87,20 @@ final class Promotion {
     boolean mayRead =
         auth.isUnrestricted(caller) || auth.allows(caller, KeyRange.prefix(layer), AccessKind.READ);
     stored.putAll(readFolder(mayRead ? layer : scope.target()));
+    scope
+        .targetLayer()
+        .filter(any -> stored.isEmpty())
+        .map(Layer::owner)
+        .ifPresent(
+            owner ->
+                context
+                    .directory(store, caller)
+                    .nearest(owner)
+                    .ifPresent(
+                        meant ->
+                            response.addWarnings(
+                                "there is no application %s; did you mean %s?"
+                                    .formatted(owner.application(), meant))));
   }
 
   /** Offers all keys of the source. */
@@ -109,6 +130,15 @@ final class Promotion {
           EtcdError.APPLICATION_STATE,
           Findings.quoted(refusal.title()) + ": " + Findings.quoted(refusal.getMessage()));
     }
+    Set<String> known =
+        Stream.concat(source.getPropertiesList().stream(), target.getPropertiesList().stream())
+            .map(one -> PropertyUpdate.groupOf(one.getName(), target))
+            .collect(Collectors.toSet());
+    scope.request().getPropertiesList().stream()
+        .filter(name -> !known.contains(PropertyUpdate.groupOf(name, target)))
+        .limit(WARNINGS_MAX)
+        .forEach(
+            name -> response.addWarnings("neither side has the property " + Findings.quoted(name)));
     Map<String, StoredValue> origins = new HashMap<>();
     for (PropertyUpdate.Write copy : copies) {
       Octets key = Octets.utf8(copy.key());
@@ -203,6 +233,7 @@ final class Promotion {
         removed.remove(key);
       }
     }
+    warnOfOpenReferences();
     Map<Octets, StoredValue> kept = new HashMap<>(stored);
     kept.keySet().removeAll(removed);
     Layers layers = scope.layers();
@@ -247,6 +278,36 @@ final class Promotion {
         answer.properties().forEach(name -> secretGroups.add(groupOf(layer, name)));
       }
     }
+  }
+
+  /** A promoted value may refer to a secret that stays behind, and that the target lacks. */
+  private void warnOfOpenReferences() {
+    Set<String> missing =
+        response.getSecretKeysList().stream()
+            .map(name -> groupOf(Octets.utf8(name)))
+            .collect(Collectors.toCollection(HashSet::new));
+    stored.keySet().forEach(key -> missing.remove(groupOf(key)));
+    offered.forEach(
+        (key, offer) -> {
+          String layer = scope.layers().prefixOf(key.toString()).orElse("");
+          REFERENCE
+              .matcher(
+                  missing.isEmpty() || offer.value.isLiteral()
+                      ? ""
+                      : offer.value.value().toString())
+              .results()
+              .map(found -> found.group(1))
+              .filter(name -> missing.contains(groupOf(layer, name)))
+              .findFirst()
+              .filter(any -> response.getWarningsCount() < WARNINGS_MAX)
+              .ifPresent(
+                  name ->
+                      response.addWarnings(
+                          Findings.quoted(key.toString())
+                              + " refers to the secret "
+                              + Findings.quoted(name)
+                              + ", which is left out; set it in the target too"));
+        });
   }
 
   /** Equal for the spellings of a property, and for the elements of a list. */

@@ -53,6 +53,7 @@ public class PromotionsResource {
       @Schema(description = "The keys that are left out because a lease holds them.")
           List<String> leasedKeys,
       List<String> notes,
+      List<String> warnings,
       @Schema(description = "The keys whose order one revision would reverse.")
           String orderConflict,
       @Schema(description = "Whether the changes must be written in one revision.") boolean atomic,
@@ -118,6 +119,7 @@ public class PromotionsResource {
                     List.copyOf(done.getSecretKeysList()),
                     done.getLeasedKeysList().stream().map(ByteString::toStringUtf8).toList(),
                     List.copyOf(done.getNotesList()),
+                    List.copyOf(done.getWarningsList()),
                     emptyToNull(done.getOrderConflict()),
                     done.getAtomic(),
                     done.getPreviewId(),

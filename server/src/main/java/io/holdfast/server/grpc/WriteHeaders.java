@@ -134,7 +134,10 @@ public final class WriteHeaders implements ServerInterceptor {
           @Override
           public void sendHeaders(Metadata headers) {
             if (!notes.isEmpty()) {
-              String text = String.join("; ", notes).replaceAll("[^ -~]", "?");
+              String text =
+                  String.join("; ", notes)
+                      .replace("; accepted, but ", "; also, ")
+                      .replaceAll("[^ -~]", "?");
               headers.put(
                   HEADER, text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text);
             }

@@ -3,6 +3,7 @@ package io.holdfast.server.history;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.FeatureLevel;
@@ -138,6 +139,15 @@ final class HistoryReader {
     SortedSet<String> layers = new TreeSet<>();
     scope.owners().forEach(owner -> layers.addAll(layersOf(owner)));
     return layers;
+  }
+
+  /** The same without the shared layers of profiles that the application does not run with. */
+  List<String> layersReaching(Scope scope) {
+    List<String> layers = List.copyOf(layersReadBy(scope));
+    if (scope.profile().isPresent()) {
+      return layers;
+    }
+    return directory.layersReaching(scope.keys(), Reach.of(layers));
   }
 
   /** The newest first. */

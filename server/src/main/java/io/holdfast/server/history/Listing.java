@@ -58,7 +58,7 @@ final class Listing {
           "changes under this prefix are not recorded; root can start that with holdfast config"
               + " record-history PREFIX");
     }
-    layers.addAll(reader.layersReadBy(scope));
+    layers.addAll(reader.layersReaching(scope));
     reader.noteUnknownProfile(scope);
     if (scope.profile().isEmpty() && !reader.mayRead(scope.keys().profilesPrefix())) {
       reader.note("the layers of profiles that you may not read are left out");
@@ -110,7 +110,7 @@ final class Listing {
 
   /** False if it is certain that the history leaves a revision out. Use instead of a page. */
   boolean mayList(long revision) {
-    layers.addAll(reader.layersReadBy(scope));
+    layers.addAll(reader.layersReaching(scope));
     KeyVersions state = new KeyVersions(reader.store(), layers);
     for (Map.Entry<Long, Map<String, UndoEntry>> change : byRevision().entrySet()) {
       if (change.getKey() == revision) {

@@ -2,6 +2,8 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
@@ -44,6 +46,10 @@ record DeclaredSecrets(String target, boolean ordinary) {
               if (!names.isEmpty()) {
                 change(connection, names, remove);
               }
+              if (ordinary && !remove && !names.isEmpty()) {
+                store.explain(
+                    "A value stays masked if its form shows a secret, if a secret refers to it, or if a schema or a wider name declares it one.\n");
+              }
               List<String> all = declared(connection);
               store.print(
                   new CommandOutput(
@@ -74,7 +80,17 @@ record DeclaredSecrets(String target, boolean ordinary) {
         writes.add(DeleteRequest.of(KeyRange.single(secret)));
       }
     }
-    connection.txn(new TxnRequest(List.of(), writes, List.of()));
+    try {
+      connection.txn(new TxnRequest(List.of(), writes, List.of()));
+    } catch (HoldfastException failed) {
+      if (!ordinary || failed.errorState() != ErrorState.INVALID_ARGUMENT) {
+        throw failed;
+      }
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "cannot declare an ordinary name: " + failed.summary(),
+          "If a member runs an earlier release, upgrade it.");
+    }
   }
 
   private List<String> declared(Connection connection) {

@@ -3,6 +3,7 @@ package io.holdfast.server.cli.application;
 import io.grpc.MethodDescriptor;
 import io.holdfast.api.holdfastpb.ApplicationFinding;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.ProtocolCalls;
@@ -23,11 +24,11 @@ final class ApplicationCalls {
   private ApplicationCalls() {}
 
   static <Q, A> A read(Connection store, MethodDescriptor<Q, A> method, Q request) {
-    return orUpgrade(() -> store.unwrap(ProtocolCalls.class).read(nameOf(method), method, request));
+    return explained(() -> store.unwrap(ProtocolCalls.class).read(nameOf(method), method, request));
   }
 
   static <Q, A> A change(Connection store, MethodDescriptor<Q, A> method, Q request) {
-    return orUpgrade(
+    return explained(
         () -> store.unwrap(ProtocolCalls.class).change(nameOf(method), method, request));
   }
 
@@ -40,11 +41,18 @@ final class ApplicationCalls {
     return "applications." + method.getBareMethodName();
   }
 
-  private static <A> A orUpgrade(Supplier<A> call) {
+  private static <A> A explained(Supplier<A> call) {
     try {
       return call.get();
     } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
+      if (failed.reason() == ErrorReason.APPROVAL_REQUIRED) {
+        throw new CommandFailure(
+            ExitCodes.REFUSED,
+            failed.summary(),
+            "Any change to the values requires a new approval.");
+      } else if (failed.errorState() == ErrorState.WRONG_STATE) {
+        throw new CommandFailure(ExitCodes.FAILED, failed.summary(), "");
+      } else if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
         throw failed;
       }
       throw new CommandFailure(

@@ -196,14 +196,18 @@ final class CreateCommand implements Callable<Integer> {
   }
 
   private static String writePassword(Path file) {
-    String password = NewPassword.generate();
     try {
       GitIgnore.protect(file.getParent(), "*.password", ".password");
       Path partial = PlatformFiles.createPrivateTempFile(file.getParent(), "password", ".tmp");
-      Files.writeString(partial, password + "\n", StandardOpenOption.SYNC);
-      PlatformFiles.move(partial, file);
+      Files.writeString(partial, NewPassword.generate() + "\n", StandardOpenOption.SYNC);
+      // Another run may have written the file meanwhile, and created the user with it.
+      if (Files.exists(file)) {
+        Files.delete(partial);
+      } else {
+        PlatformFiles.move(partial, file);
+      }
       PlatformFiles.syncDirectory(file.getParent());
-      return password;
+      return Files.readString(file).strip();
     } catch (IOException failure) {
       throw CommandFailure.usage(
           "cannot write " + file + ": " + Reasons.of(failure),
@@ -228,8 +232,11 @@ final class CreateCommand implements Callable<Integer> {
           && !serviceAccounts().containsKey(user.getProfile())) {
         notes.add(
             user.getExists()
-                ? "The user %s needs the role %s. Pass its password in HOLDFAST_CONFIG_DRIVER_PASSWORD."
-                    .formatted(user.getName(), user.getRole())
+                ? "The user %s %s the role %s. Pass its password in HOLDFAST_CONFIG_DRIVER_PASSWORD."
+                    .formatted(
+                        user.getName(),
+                        user.getRolesList().contains(user.getRole()) ? "has" : "needs",
+                        user.getRole())
                 : "The user "
                     + user.getName()
                     + " does not exist. To create it, add --password-dir.");

@@ -54,6 +54,10 @@ public final class Promotion {
     return preview.getLeasedKeysList().stream().map(Promotion::bytes).toList();
   }
 
+  public List<String> warnings() {
+    return preview.getWarningsList();
+  }
+
   public List<String> notes() {
     return preview.getNotesList();
   }

@@ -118,6 +118,7 @@ public final class CopyCommand implements Comparison {
     for (String key : promotion.secretKeys()) {
       Notes.print(spec, key + " holds a secret and is left out; set it separately if it is needed");
     }
+    promotion.warnings().forEach(text -> Notes.print(spec, "warning: " + text));
     if (all.isEmpty() && !promotion.secretKeys().isEmpty()) {
       Notes.print(spec, "if one is no secret, declare it with holdfast schema secrets --ordinary");
       Notes.print(spec, RevealHint.UNMASK);

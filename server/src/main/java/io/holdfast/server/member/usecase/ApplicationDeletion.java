@@ -148,6 +148,10 @@ public final class ApplicationDeletion {
     return steps.values().stream().flatMap(List::stream).toList();
   }
 
+  public List<ApplicationStep> steps(Stage stage) {
+    return steps.getOrDefault(stage, List.of());
+  }
+
   public List<String> warnings() {
     return List.copyOf(warnings);
   }

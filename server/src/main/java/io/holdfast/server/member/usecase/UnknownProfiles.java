@@ -117,9 +117,11 @@ public record UnknownProfiles(ApplicationDirectory directory) {
     String profile = use.profile;
     if (profile.isEmpty()
         || profile.equals(ProfileExpression.DEFAULT)
-        || !directory.mayRead(place.layer(profile))
-        || place.owners().stream().anyMatch(one -> directory.hasKey(one.layer(profile)))) {
+        || !directory.mayRead(place.layer(profile))) {
       return Optional.empty();
+    }
+    if (place.owners().stream().anyMatch(one -> directory.hasKey(one.layer(profile)))) {
+      return storedTypo(place, profile);
     }
     Collection<ApplicationKeys> asked =
         place.isShared() ? directory.reachedBy(Reach.of(List.of(place.target()))) : List.of(place);
@@ -150,6 +152,28 @@ public record UnknownProfiles(ApplicationDirectory directory) {
             + shortened(profile)
             + "; the known profiles are "
             + listed(known, meant));
+  }
+
+  /**
+   * A profile that has nothing but keys, and resembles one with which its application was created.
+   */
+  private Optional<String> storedTypo(ApplicationKeys place, String profile) {
+    SortedSet<String> created = new TreeSet<>(directory.profiles(place, Origin.CREATION));
+    if (created.contains(profile) || directory.hasKey(place.shared().layer(profile))) {
+      return Optional.empty();
+    }
+    return similar(profile, created)
+        .filter(
+            meant ->
+                Stream.of(Origin.PERMISSIONS, Origin.SCHEMAS, Origin.INSTANCES)
+                    .noneMatch(origin -> directory.profiles(place, origin).contains(profile)))
+        .map(
+            meant ->
+                "the profile %s of %s has keys, but no role or instance; the created profiles are %s"
+                    .formatted(
+                        shortened(profile),
+                        shortened(place.application()),
+                        listed(created, Optional.of(meant))));
   }
 
   /** Also finds prod for production, but not for prod-eu. */

@@ -50,6 +50,7 @@ public final class Problem extends RuntimeException {
           EtcdError.HISTORY_UNAVAILABLE,
           EtcdError.INVALID_APPLICATION,
           EtcdError.APPLICATION_STATE,
+          EtcdError.APPLICATION_CONFLICT,
           EtcdError.DRAFT_CONFLICT,
           EtcdError.APPROVAL_REQUIRED,
           EtcdError.APPROVAL_DENIED,

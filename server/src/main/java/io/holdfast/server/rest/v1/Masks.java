@@ -11,7 +11,6 @@ import io.holdfast.server.service.SecretService;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +46,7 @@ public final class Masks {
   private final Exchange exchange;
   private final boolean wanted;
   private final List<Shown> shown = new ArrayList<>();
-  private final Map<Entry.Value, Mask> found = new IdentityHashMap<>();
+  private final IdentityHashMap<Entry.Value, Mask> found = new IdentityHashMap<>();
 
   public Masks(Exchange exchange) {
     this.exchange = exchange;

@@ -93,6 +93,13 @@ record Drafts(StepRunner steps) {
     if (!approval.rules().isEmpty()) {
       recordEffect(RolloutKeys.createdEffect(draft.id()), rollout, approval, transaction);
     }
+    if (rollout.isWide() && approval.roles().size() > 1) {
+      who.notes()
+          .accept(
+              "accepted, but only root, or a user with all of the roles "
+                  + Texts.keys(approval.roles().stream().map(Key::of).toList())
+                  + ", can approve it; create one draft for each application instead");
+    }
     Status status = new Status(rollout, !approval.rules().isEmpty(), false);
     StepRunner.Attempt<Status> step =
         steps.write(permissions.elevated(who, false), transaction, status);

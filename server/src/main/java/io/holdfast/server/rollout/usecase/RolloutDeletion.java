@@ -24,7 +24,7 @@ import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,18 +45,18 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
   public void addTo(ApplicationDeletion deletion) {
     RolloutReader reader = new RolloutReader(deletion.store());
     ApplicationKeys application = deletion.application();
-    List<Rollout> own = new ArrayList<>();
-    Queries queries = new Queries(steps, reader, steps.permissions(deletion.caller()));
-    for (Status status : queries.list(application.target(), false)) {
-      Rollout one = status.rollout();
-      if (one.isActive()) {
+    List<Rollout> own = changing(reader, application);
+    for (Rollout one : own) {
+      if (one.isActive() || one.isRestarting()) {
         deletion.foundActiveRollout();
       }
-      if (one.target().equals(application.target())) {
-        own.add(one);
-        String kind = one.state() == Rollout.State.DRAFT ? "draft " : "rollout ";
-        deletion.describe(Stage.ROLLOUTS, kind + one.title());
-      }
+      deletion.describe(
+          Stage.ROLLOUTS,
+          (one.state() == Rollout.State.DRAFT ? "draft " : "rollout ")
+              + one.title()
+              + (one.target().equals(application.target())
+                  ? ""
+                  : " of " + one.target() + ", also with its changes to other applications"));
     }
     deletion.run(Stage.ROLLOUTS, who -> deleteRollouts(who, application));
     if (addRules(deletion, reader)) {
@@ -64,6 +64,30 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
     }
     addAlerts(deletion, reader);
     deletion.foundInstances(countReports(deletion));
+  }
+
+  /**
+   * Its own drafts and rollouts, and those of a wider target that have any of its values. The next
+   * owner of the name could publish those, or read them.
+   */
+  private List<Rollout> changing(RolloutReader reader, ApplicationKeys application) {
+    return steps
+        .index()
+        .under(reader, "")
+        .filter(one -> application.target().startsWith(one.target()))
+        .toList()
+        .stream()
+        .flatMap(one -> reader.find(one.name()).stream())
+        .sorted(Comparator.comparingLong(RolloutReader.Stored::modRevision).reversed())
+        .map(RolloutReader.Stored::rollout)
+        .filter(
+            one ->
+                one.target().equals(application.target())
+                    || WorkMeter.part(
+                        () ->
+                            reader.changes(one.draft()).stream()
+                                .anyMatch(change -> application.isOwn(change.key().toString()))))
+        .toList();
   }
 
   /** Returns whether any rule protects the values. */
@@ -105,6 +129,7 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
     Set<Key> keys = deletes.stream().map(Change::key).collect(Collectors.toSet());
     Optional<Name> earlier =
         own.stream()
+            .filter(one -> one.target().equals(application.target()))
             .filter(one -> one.title().equals(DRAFT) && one.state() == Rollout.State.DRAFT)
             .filter(one -> one.draft().keys() == keys.size())
             .filter(
@@ -133,30 +158,28 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
     if (draft.needsApproval() && !who.has(Exemption.EMERGENCY)) {
       throw new StoreException(
           EtcdError.APPROVAL_REQUIRED,
-          "nothing is deleted yet: the draft "
-              + DRAFT
-              + "@"
-              + draft.draftId()
-              + " needs approval. Repeat the deletion once another user has approved it; any"
-              + " change to the values requires a new approval");
+          "nothing is deleted yet, because the draft needs approval: have another user run holdfast"
+              + (" draft approve " + DRAFT + "@" + draft.draftId())
+              + ", then repeat the deletion");
     }
-    return rollouts.start(who, nameOf(draft.rollout()), List.of(), 0);
+    // That no instance reads the layers is required here, and deserves no warning.
+    Requester quiet =
+        new Requester(
+            who.caller(), who.exemptions(), who.gone(), who.viewer(), note -> {}, who.annotation());
+    return rollouts.start(quiet, nameOf(draft.rollout()), List.of(), 0);
   }
 
   /** Lists them again, because the deletion of the values may have added one. */
   private CompletionStage<?> deleteRollouts(Requester who, ApplicationKeys application) {
-    return rollouts
-        .list(who, application.target(), false)
+    return steps
+        .read(steps.workerOf(who), reader -> changing(reader, application))
         .thenCompose(
             found -> {
               CompletionStage<?> done = CompletableFuture.completedStage(null);
-              for (Status one : found.body()) {
-                if (one.rollout().target().equals(application.target())) {
-                  ApplicationStep delete = same -> rollouts.delete(same, nameOf(one.rollout()));
-                  done =
-                      done.thenCompose(
-                          earlier -> delete.doneIf(EtcdError.NO_SUCH_ROLLOUT).run(who));
-                }
+              for (Rollout one : found.body()) {
+                ApplicationStep delete = same -> rollouts.delete(same, nameOf(one));
+                done =
+                    done.thenCompose(earlier -> delete.doneIf(EtcdError.NO_SUCH_ROLLOUT).run(who));
               }
               return done;
             });

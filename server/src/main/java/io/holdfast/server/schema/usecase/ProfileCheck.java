@@ -11,9 +11,12 @@ import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.member.usecase.CreationRecord;
 import io.holdfast.server.member.usecase.KeySearch;
 import io.holdfast.server.member.usecase.UnknownProfiles;
 import io.holdfast.server.member.usecase.UnknownProfiles.Use;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.service.Response;
 import java.util.LinkedHashSet;
@@ -21,10 +24,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /**
- * Warns the writer of the first key of a profile that does not exist. The search runs after the
- * write, on the revision before it, so it neither reorders nor refuses writes. Thread-safe.
+ * Warns the writer of a key of a profile that does not exist. The search runs after the write, on
+ * the revision before it, so it neither reorders nor refuses writes. Thread-safe.
  */
 public record ProfileCheck(FeatureContext context) implements WriteCheck {
   private static final SparseLog FAILURES =
@@ -42,7 +46,7 @@ public record ProfileCheck(FeatureContext context) implements WriteCheck {
     collect(operation, uses);
     MvccStore store = context.member().store();
     long revision = store.currentRevision();
-    uses.removeIf(one -> hasKey(store, one.start()));
+    uses.removeIf(one -> isKnown(store, one));
     if (uses.isEmpty()) {
       return next.proceed(write);
     }
@@ -70,8 +74,15 @@ public record ProfileCheck(FeatureContext context) implements WriteCheck {
     }
   }
 
-  private static boolean hasKey(MvccStore store, String start) {
-    return KeySearch.hasKey(PinnedView.of(store), start);
+  /** A creation gives each profile the key of its folder; other layers there may be typos. */
+  private static boolean isKnown(MvccStore store, Use use) {
+    PinnedView view = PinnedView.of(store);
+    Predicate<Key> exists =
+        key -> KeySearch.first(view, KeyRange.single(key), false, any -> true).isPresent();
+    return exists.test(Key.of(use.start()))
+        || (KeySearch.hasKey(view, use.start())
+            && !(use.start().equals(use.application().layer(use.profile()))
+                && exists.test(CreationRecord.keyOf(use.application()))));
   }
 
   private CompletionStage<List<String>> warnings(Caller viewer, long revision, Set<Use> uses) {

@@ -7,7 +7,7 @@ import {review} from './review.js';
 
 /**
  * @typedef {{key: string, source?: string, sourceRevision: number, value?: string, contentType?: string, required: boolean}} PromotedKey
- * @typedef {{revision: number, changes: PromotedKey[], secretKeys: string[], leasedKeys: string[], notes: string[],
+ * @typedef {{revision: number, changes: PromotedKey[], secretKeys: string[], leasedKeys: string[], warnings: string[],
  *   orderConflict?: string, atomic: boolean, previewId: string}} Preview
  * @typedef {{source: string, target: string, prefix?: string, replace?: boolean, properties?: string[]}} Request
  * @typedef {{key: string, skipped?: boolean}} ReviewedChange
@@ -33,11 +33,18 @@ async function withValues(changes, revision, folders) {
   })));
 }
 
-/** @param {Preview} preview */
-const leftOut = ({secretKeys, leasedKeys}) => [
-  secretKeys.length > 0 && `Left out because they hold secrets: ${secretKeys.join(', ')}. Set them separately if they are needed.`,
-  leasedKeys.length > 0 && `Left out because they are attached to leases: ${leasedKeys.join(', ')}.`,
-].filter(text => text !== false);
+/**
+ * @param {Preview} preview
+ * @param {string} target
+ */
+function remarks({secretKeys, leasedKeys, warnings}, target) {
+  const named = (/** @type {string[]} */ keys) => keys.map(key => (key.startsWith(target) ? key.slice(target.length) : key)).join(', ');
+  return [
+    secretKeys.length > 0 && `Left out because they hold secrets: ${named(secretKeys)}. Set them separately if they are needed.`,
+    leasedKeys.length > 0 && `Left out because they are attached to leases: ${named(leasedKeys)}.`,
+    ...warnings.map(text => `Warning: ${text}`),
+  ].filter(text => text !== false);
+}
 
 /**
  * Resolves with the outcome of the review.
@@ -52,7 +59,7 @@ export async function promote(title, wanted) {
   /** @type {Preview} */
   const first = await api.post('promotions', {...request, preview: true});
   if (first.changes.length === 0) {
-    say(['No changes to apply.', ...leftOut(first)].join(' '), 15_000);
+    say(['No changes to apply.', ...remarks(first, wanted.target)].join(' '), 15_000);
     return undefined;
   }
   const offered = first.changes.filter(({required}) => !required);
@@ -77,5 +84,5 @@ export async function promote(title, wanted) {
     };
   };
   const changes = await withValues(offered, first.revision, wanted.properties ? [] : [wanted.source, wanted.target]);
-  return review(title, 'Promote', changes, {prefix, notes: leftOut(first), correct});
+  return review(title, 'Promote', changes, {prefix, notes: remarks(first, wanted.target), correct});
 }

@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.holdfast.api.holdfastpb.ApplicationCreateRequest;
+import io.holdfast.api.holdfastpb.ApplicationCreateResponse;
+import io.holdfast.api.holdfastpb.ApplicationDeleteRequest;
+import io.holdfast.api.holdfastpb.ApplicationDeleteResponse;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
 import io.holdfast.api.holdfastpb.PromotionRequest;
 import io.holdfast.api.holdfastpb.PromotionResponse;
@@ -21,6 +24,9 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.internal.ProtocolCalls;
+import io.holdfast.driver.rollout.Draft;
+import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.cli.application.ApplicationCommand;
 import io.holdfast.server.cli.content.CopyCommand;
 import java.io.IOException;
@@ -32,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -193,6 +200,56 @@ class ApplicationOperationsTest extends GitOpsFixture {
   }
 
   @Test
+  void aPromotionWarnsOfTyposAndOfReferencesToWhatItLeavesOut() {
+    put("warned,dev/token", "hunter");
+    put("warned,dev/url", "https://a.example/${token}");
+    PromotionRequest.Builder preview = toProd("warned").setPreview(true);
+    assertEquals(
+        List.of(
+            "config/warned,prod/url refers to the secret token, which is left out; set it in the"
+                + " target too"),
+        promote(preview).getWarningsList());
+    assertEquals(
+        List.of("neither side has the property ulr"),
+        promote(preview.clone().addProperties("ulr")).getWarningsList());
+    assertEquals(
+        "there is no application wraned; did you mean warned?",
+        promote(preview.clone().setTarget("config/wraned,prod/")).getWarnings(0));
+    put("warned,prod/token", "hunter2");
+    assertEquals(List.of(), promote(preview).getWarningsList());
+  }
+
+  @Test
+  void aCreationDuringADeletionIsCompleteOrFails() throws Exception {
+    ApplicationCreateRequest.Builder create =
+        ApplicationCreateRequest.newBuilder()
+            .setPrefix(prefix)
+            .setName("contested")
+            .addProfiles("prod")
+            .addApprovalProfiles("prod")
+            .setSkipEncryption(true);
+    ApplicationDeleteRequest delete =
+        ApplicationDeleteRequest.newBuilder().setPrefix(prefix).setName("contested").build();
+    calls(store).change("create", ApplicationsGrpc.getCreateMethod(), create.build());
+    CompletableFuture<ApplicationDeleteResponse> deletion =
+        CompletableFuture.supplyAsync(
+            () -> calls(store).change("delete", ApplicationsGrpc.getDeleteMethod(), delete));
+    while (!deletion.isDone()) {
+      try {
+        calls(store).change("create", ApplicationsGrpc.getCreateMethod(), create.build());
+      } catch (HoldfastException refusal) {
+        assertEquals(ErrorState.WRONG_STATE, refusal.errorState());
+      }
+    }
+    deletion.get();
+
+    ApplicationCreateResponse left =
+        calls(store)
+            .read("preview", ApplicationsGrpc.getCreateMethod(), create.setPreview(true).build());
+    assertEquals(left.getExisted(), left.getPartsList().isEmpty(), left::toString);
+  }
+
+  @Test
   void aDraftHasTheChangesOfItsPreviewOrIsRefused() {
     put("raced,dev/a", "1");
     put("raced,dev/b", "1");
@@ -218,6 +275,11 @@ class ApplicationOperationsTest extends GitOpsFixture {
     put("whole,dev/size", "1");
     admin("schema secrets config/whole/ pin").exits(0);
     admin("draft create waiting --application=whole --set=size=2").exits(0);
+    Rollouts rollouts = Administration.of(store).rollouts();
+    for (String key : List.of("whole,dev/token", "apart/size")) {
+      List<KeyChange> changes = List.of(KeyChange.put(prefix + key, "hunter"));
+      rollouts.create(new Draft("of-" + key.substring(0, 5), prefix, "", changes, false));
+    }
     admin("tenant set whole --prefix=config/whole/ --owner=whole-editors").exits(0);
     Path url = Files.writeString(work.resolve("url"), "http://" + endpoint() + "/nowhere");
     admin("webhook set whole --application=whole --url-file=" + url).exits(0);
@@ -226,8 +288,14 @@ class ApplicationOperationsTest extends GitOpsFixture {
 
     admin("application delete whole --yes --emergency")
         .exits(0)
-        .says("webhook whole", "tenant whole", "draft waiting", "encryption rule config/whole/");
+        .says(
+            "draft of-whole of config/",
+            "webhook whole",
+            "tenant whole",
+            "draft waiting",
+            "encryption rule config/whole/");
 
+    assertTrue(rollouts.get("of-apart").isPresent());
     assertEquals(List.of(), keysNaming("whole"));
     for (String list : List.of("role list", "tenant list", "encryption status", "approval list")) {
       admin(list).exits(0).omits("whole");
@@ -249,6 +317,9 @@ class ApplicationOperationsTest extends GitOpsFixture {
     put("half/name", "former");
     store.delete(DeleteRequest.of(KeyRange.prefix("config/half/")));
 
+    store.put("holdfast/deletions/config%2Fhalf%2F", "");
+
+    admin("application create half").exits(1).says("was interrupted");
     admin("application delete half --yes").exits(0);
     admin("config history half").omits("former");
     admin("application delete half").exits(1).says("no application");

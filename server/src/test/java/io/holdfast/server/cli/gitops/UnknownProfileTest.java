@@ -105,6 +105,28 @@ class UnknownProfileTest extends GitOpsFixture {
   }
 
   @Test
+  void aTypoThatHasKeysIsStillWarnedOf() {
+    String create = "application create cart --no-encryption --prefix=" + prefix;
+    admin(create).exits(0);
+    write("cart,prdo/a").says("cart has no profile prdo");
+    write("cart,prdo/b").says("prdo of cart has keys, but no role or instance");
+    show("cart", "--profile=prdo").says("the created profiles are prod, dev");
+    write("cart,qa/a");
+    write("cart,qa/b").omits("profile");
+    admin(create + " --profiles=prdo").exits(0);
+    write("cart,prdo/c").omits("profile");
+  }
+
+  @Test
+  void theHistoryLacksTheSharedProfilesThatDoNotReachTheApplication() {
+    admin("config record-history " + prefix).exits(0);
+    admin("application create till --no-encryption --prefix=" + prefix).exits(0);
+    put("application,qa/unreached", "1");
+    put("application,prod/reached", "1");
+    admin("config history till --prefix=" + prefix).exits(0).says("reached").omits("unreached");
+  }
+
+  @Test
   void aDraftWarnsAndSoDoesPublishingItToNoInstance() {
     store.put(
         "holdfast/instances/shop/2",
@@ -114,7 +136,8 @@ class UnknownProfileTest extends GitOpsFixture {
     admin("draft diff kill").exits(0).says(WARNING);
     withNotes(() -> admin("rollout start kill"))
         .exits(0)
-        .says(WARNING, "no running instance reports that it reads " + prefix + "shop,prdo/");
+        .says(WARNING, "no running instance reports that it reads " + prefix + "shop,prdo/")
+        .omits("; accepted, but");
     admin("draft create right" + options + "prod").exits(0);
     assertEquals("", withNotes(() -> admin("rollout start right")).exits(0).err());
   }
