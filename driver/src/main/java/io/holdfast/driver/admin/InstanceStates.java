@@ -30,7 +30,7 @@ public record InstanceStates(
    * The state of a property on some instances.
    *
    * @param state {@code applied}, {@code startup}, {@code build-time}, {@code overridden}, {@code
-   *     rejected}, {@code unread}, {@code pending} or {@code received}
+   *     rejected}, {@code unread}, {@code unchanged}, {@code pending} or {@code received}
    * @param detail the source or the code that causes the state, or the reason; may be empty
    * @param instances their names
    */

@@ -115,6 +115,12 @@ public final class LocalProperties {
     }
   }
 
+  /** Whether applications read a property before the store, and so ignore its stored value. */
+  public static boolean isReadEarly(String name) {
+    return name.matches("spring\\.(?:profiles\\..+|config\\.import.*)")
+        || reasonFor(name).equals(Optional.of(Reason.EARLY));
+  }
+
   private static Optional<Reason> reasonFor(String name) {
     String plain = SpringNames.unquoted(name);
     if (plain.startsWith("holdfast.config.")

@@ -20,6 +20,16 @@ public record Evidence(String property, State state, String detail) {
   public static final String RESTART_ROLLOUT =
       "Change it in a draft, with holdfast rollout start --stages 1,100% --restart";
 
+  /** The detail of a value that nothing has read, and that changes nothing. */
+  public static final String REPEATED = "the application's own configuration has the same value";
+
+  /** Such a value holds no rollout back, but nothing is known to use it either. */
+  public Evidence outsideRollouts() {
+    return state == State.APPLIED && detail.equals(REPEATED)
+        ? new Evidence(property, State.UNCHANGED, "")
+        : this;
+  }
+
   /** Only {@link #APPLIED} shows that the value was tried. */
   public enum State {
     /** The application has read and converted the new value, while running or at its start. */
@@ -36,7 +46,12 @@ public record Evidence(String property, State state, String detail) {
      * Nothing has read the new value so far, or it is not known whether some code keeps the old
      * one.
      */
-    UNREAD;
+    UNREAD,
+    /**
+     * Nothing has read the stored value, which only repeats the application's own configuration. A
+     * rollout has no such state, because it takes this value as applied.
+     */
+    UNCHANGED;
 
     /** The name in reports and in JSON, such as {@code build-time}. */
     public String label() {

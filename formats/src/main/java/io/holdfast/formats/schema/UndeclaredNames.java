@@ -1,5 +1,6 @@
 package io.holdfast.formats.schema;
 
+import io.holdfast.formats.importing.LocalProperties;
 import io.holdfast.formats.text.ShortList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,10 @@ public final class UndeclaredNames {
   /**
    * Returns a line like those of {@link ApplicationSchema#unchecked}, unless there are no names.
    */
-  public static Optional<String> note(List<String> names) {
+  public static Optional<String> note(List<String> undeclared) {
+    // Applications ignore the stored values of the others.
+    List<String> names =
+        undeclared.stream().filter(name -> !LocalProperties.isReadEarly(name)).toList();
     if (names.isEmpty()) {
       return Optional.empty();
     }

@@ -163,7 +163,7 @@ public final class StateScenario {
       if (!effective(name).equals(file.get(name))) {
         return Set.of("unread");
       }
-      return unusedHasChanged ? Set.of("applied", "unread") : Set.of("applied");
+      return unusedHasChanged ? Set.of("unchanged", "unread") : Set.of("unchanged");
     } else if (getsEffective) {
       return Set.of("applied");
     }

@@ -293,10 +293,20 @@ class OnQuarkusIT extends MappingCases {
     awaitReport(
         report ->
             report.containsKey("states")
-                && report.getJsonObject("states").getString("others", "").equals("applied")
+                && report
+                    .getJsonObject("states")
+                    .getString("others", "")
+                    .matches("applied|unchanged")
                 && names.stream()
                     .noneMatch(
-                        name -> report.toString().contains(name.replace("\"", "\\\"") + '"')),
+                        name -> findingsOf(report).contains(name.replace("\"", "\\\"") + '"')),
         "no finding for " + names);
+  }
+
+  /** The report as text, without the properties that are applied or unchanged. */
+  private static String findingsOf(Object report) {
+    return report
+        .toString()
+        .replaceAll("\\{\"state\":\"(?:applied|unchanged)\",\"names\":\\[.*?\"]}", "");
   }
 }

@@ -145,6 +145,16 @@ class OtherDeclarationsIT extends WithVerdicts {
     assertEquals(List.of("stray"), findings.stream().map(SchemaFinding::property).toList());
   }
 
+  @Test
+  void aSettingOfAnAbsentLibraryNeedsNoRestart() {
+    start(Field.class);
+    awaitSchema();
+
+    KeyChange change = KeyChange.put("config/" + name + "/spring.datasource.dbcp2.max-idle", "2");
+    Plan plan = Administration.of(STORE).schemas().plan(List.of(change), Plan.Options.DEFAULT);
+    assertFalse(plan.applications().get(0).profiles().get(0).changes().get(0).restartRequired());
+  }
+
   private PutRequest put(String property) {
     return PutRequest.of("config/" + name + "/" + property, "a");
   }

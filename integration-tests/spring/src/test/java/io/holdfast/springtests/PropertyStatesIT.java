@@ -71,11 +71,16 @@ class PropertyStatesIT extends WithStore implements StateScenario.Application {
     assertEquals(Set.of(), config().restartRequired());
     await(
         () ->
-            states().values().stream().filter(one -> one.state().equals("applied")).count()
+            states().values().stream()
+                    .filter(one -> one.state().matches("applied|unchanged"))
+                    .count()
                 >= file.length);
     assertEquals(
         List.of(),
-        states().values().stream().filter(one -> !one.state().equals("applied")).toList());
+        states().values().stream()
+            .filter(one -> !one.state().matches("applied|unchanged"))
+            .toList());
+    assertEquals("unchanged", states().get("nobody.reads").state());
 
     change("gate.port=2");
     assertEquals(Set.of("gate.port"), config().restartRequired());

@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,8 @@ public final class RolloutJson {
   private static final int LAYER_CHARS_MAX = 2_000;
   private static final int OMITTED_MAX = 1_000_000;
   private static final Map<String, Evidence.State> STATES =
-      Maps.uniqueIndex(List.of(Evidence.State.values()), Evidence.State::label);
+      Maps.uniqueIndex(
+          EnumSet.complementOf(EnumSet.of(Evidence.State.UNCHANGED)), Evidence.State::label);
 
   private static final ObjectMapper JSON =
       JsonMapper.builder()

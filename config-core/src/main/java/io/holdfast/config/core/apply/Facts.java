@@ -157,7 +157,7 @@ public final class Facts {
   /** Storing what the application's file already says changes nothing, and is no finding. */
   private Evidence unlessRepeated(String whyUnread) {
     return !changed && repeatsOwnValue.getAsBoolean()
-        ? is(State.APPLIED, "the application's own configuration has the same value")
+        ? is(State.APPLIED, Evidence.REPEATED)
         : is(State.UNREAD, whyUnread);
   }
 

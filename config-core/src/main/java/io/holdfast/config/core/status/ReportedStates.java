@@ -32,12 +32,15 @@ record ReportedStates(Map<Group, List<String>> listed, Optional<State> others) {
           State.BUILD_TIME,
           State.OVERRIDDEN,
           State.UNREAD,
+          State.UNCHANGED,
           State.APPLIED);
 
   /** A state, with the source or the code that causes it. */
   record Group(State state, String by) {}
 
-  /** Lists the exceptions from "applied", or else those from "unread", or else as much as fits. */
+  /**
+   * Lists the exceptions from the first usual state with which they fit, or else as many as fit.
+   */
   static ReportedStates of(Collection<Evidence> all) {
     List<Evidence> sorted =
         all.stream()
@@ -45,7 +48,7 @@ record ReportedStates(Map<Group, List<String>> listed, Optional<State> others) {
                 Comparator.comparing((Evidence one) -> ORDER.indexOf(one.state()))
                     .thenComparing(Evidence::property))
             .toList();
-    for (State usual : List.of(State.APPLIED, State.UNREAD)) {
+    for (State usual : List.of(State.APPLIED, State.UNCHANGED, State.UNREAD)) {
       ReportedStates states = listing(sorted, Optional.of(usual));
       if (states.others.isPresent()) {
         return states;

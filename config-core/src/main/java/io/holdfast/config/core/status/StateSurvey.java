@@ -106,6 +106,6 @@ final class StateSurvey {
     String key = snapshot.property(name).orElseThrow().key();
     return outcome.rejected().containsKey(key)
         ? new Evidence(name, State.REJECTED, key)
-        : examiner.apply(name);
+        : examiner.apply(name).outsideRollouts();
   }
 }

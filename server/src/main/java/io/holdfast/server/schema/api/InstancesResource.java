@@ -74,6 +74,7 @@ public class InstancesResource {
                 "overridden",
                 "rejected",
                 "unread",
+                "unchanged",
                 "pending",
                 "received"
               })

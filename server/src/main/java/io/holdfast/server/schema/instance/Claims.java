@@ -64,7 +64,10 @@ public record Claims(
     return Optional.of(
         state
             .or(() -> others)
-            .filter(one -> one != State.APPLIED || delivery == Delivery.RECEIVED)
+            .filter(
+                one ->
+                    (one != State.APPLIED && one != State.UNCHANGED)
+                        || delivery == Delivery.RECEIVED)
             .map(one -> new Verdict(one.label(), one == State.APPLIED ? "" : detail))
             .orElse(RECEIVED));
   }

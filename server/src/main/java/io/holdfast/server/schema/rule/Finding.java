@@ -35,7 +35,7 @@ public record Finding(String key, String property, String message, boolean viola
 
   /** Follows the name of an overridden property in a warning. */
   public static final String SET_ABOVE_STORE =
-      " is also set above the store, for example by an environment variable or a file with a higher config_ordinal; the stored value has no effect where that is so";
+      " is also set above the store, for example by an environment variable or a file that ranks higher; the stored value has no effect where that is so";
 
   /** Ends the warning about an invalid value of a setting that the application may not use. */
   public static final String IF_READ = ", if the application reads it";

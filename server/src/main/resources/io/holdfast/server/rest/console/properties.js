@@ -22,7 +22,7 @@ const RETRY_MILLIS = 3000;
 const MODES = {enforce: ['schema enforced', 'good'], warn: ['schema warns only', 'warn'], off: ['schema checks off', 'warn']};
 const STATES = {
   rejected: ['rejected it', 'bad'], 'build-time': ['fixed it at build time', 'bad'], startup: ['need a restart', 'warn'], overridden: ['override it', 'warn'],
-  unread: ['have not read it', ''], pending: ['unconfirmed', ''], received: ['received it', ''], applied: ['applied it', 'good'],
+  unread: ['have not read it', ''], unchanged: ['have it in their files', ''], pending: ['unconfirmed', ''], received: ['received it', ''], applied: ['applied it', 'good'],
 };
 const EXPLANATIONS = {
   pending: 'Unconfirmed: the instance has not reported since this value was stored.',

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NativeDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.io.Resource;
 import org.springframework.util.ClassUtils;
@@ -45,6 +47,7 @@ final class Metadata {
 
   private final ClassLoader loader;
   private final Map<String, String> types = new TreeMap<>();
+  private final Map<String, Boolean> present = new HashMap<>();
   private final Set<String> prefixes = new HashSet<>();
 
   Metadata(ConfigurableApplicationContext context, Unchecked unchecked) {
@@ -68,6 +71,7 @@ final class Metadata {
                     !one.mapping("deprecation")
                         .flatMap(why -> why.text("level"))
                         .equals(Optional.of("error")))
+            .filter(one -> one.text("sourceType").map(this::isPresent).orElse(true))
             .forEach(
                 one ->
                     one.text("name")
@@ -77,6 +81,17 @@ final class Metadata {
     } catch (InvalidFileException invalid) {
       unchecked.add("the settings of some libraries", "their metadata is invalid");
     }
+  }
+
+  /** Boot also describes the settings of libraries that are absent, which no restart applies. */
+  private boolean isPresent(String type) {
+    return present.computeIfAbsent(
+        type,
+        name ->
+            loader == null
+                || NativeDetector.inNativeImage()
+                || loader.getResource(ClassUtils.convertClassNameToResourcePath(name) + ".class")
+                    != null);
   }
 
   private static Stream<Tree.Mapping> entries(Tree file, String field) {
