@@ -69,7 +69,8 @@ final class BeanCatalog {
       }
       for (LiveClass.Fixed annotation : AnnotationProperties.of(type)) {
         addPoints(type, annotation.points());
-        add(annotation, () -> true, setsBeans && isOwn(type));
+        // No other way of injecting helps here, so only a change is reported.
+        add(annotation, () -> true, false);
       }
       if (interceptor && !injected.areAllAnnounced() && !LiveClass.of(type).members().isEmpty()) {
         // It may be bound by an annotation that the build adds later.

@@ -58,7 +58,6 @@ class OnQuarkusIT extends MappingCases {
         List.of(
             "the constructor of Bell",
             "Extensions.started()",
-            "Sweeper.sweep()",
             "the constructor of Taxed",
             "Card.name()"));
     return all;
