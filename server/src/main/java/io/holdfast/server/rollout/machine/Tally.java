@@ -110,7 +110,7 @@ final class Tally {
           case BUILD_TIME -> " is fixed at build time";
           case OVERRIDDEN -> " is overridden";
           case REJECTED -> " is rejected";
-          case UNREAD -> " was not read";
+          case UNREAD, UNCHANGED -> " was not read";
         };
     return Optional.of(
         first.property()
