@@ -37,13 +37,14 @@ final class SecretForms {
       Pattern.compile(
           "<(?:param-)?(?:name|key)>([^<>]{1,200}+)</[\\w-]{1,20}+>\\s{0,100}+<(?:param-)?(?:value|string)>(?="
               + NO_SWITCH
-              + "[^<])",
+              + "(?:<!\\[cdata\\[|[^<]))",
           Pattern.CASE_INSENSITIVE);
 
   /** As in {@code curl -u name:password}; {@code -u 1000:1000} names a user and a group. */
   private static final Pattern USER_OPTION =
       Pattern.compile(
-          "\\b(?:curl|wget|etcdctl|holdfast)\\s[^\\n]{0,300}?(?<=\\s)(?:-u|--user)[ =]{1,20}+[\"']?+[^\\s:]{1,200}+:(?=\\S)");
+          "\\b(?:curl|wget|etcdctl|holdfast)\\s(?:(?! && )[^\\n]){0,300}?(?<=\\s)"
+              + "(?:(?:-[a-zA-Z]{0,8}u|--(?:proxy-)?user)[ =]{1,20}+|-u)[\"']?+[^\\s:]{1,200}+:(?=\\S)");
 
   private static final Pattern BASIC =
       Pattern.compile("\\bbasic {1,20}+(?=((?:[a-z\\d+/]{4}){1,200}+))", Pattern.CASE_INSENSITIVE);
@@ -72,7 +73,7 @@ final class SecretForms {
             text.indexOf('<') < 0
                 ? -1
                 : end(NAMED_VALUE, text, one -> Secrets.isName(one.group(1))),
-            text.contains("-u") ? end(USER_OPTION, text, one -> true) : -1,
+            text.indexOf('-') < 0 ? -1 : end(USER_OPTION, text, one -> true),
             text.indexOf(' ') < 0 ? -1 : end(BASIC, text, one -> isCredentials(one.group(1))),
             webKey ? end(PRIVATE_PART, text, one -> true) : -1)
         .filter(at -> at >= 0)

@@ -74,6 +74,7 @@ final class Promotion {
   private final Set<Octets> removed = new TreeSet<>();
   private final Set<Octets> leased = new HashSet<>();
   private final Set<String> secretGroups = new HashSet<>();
+  private final Set<String> onlyInSource = new HashSet<>();
   private final List<DraftService.Write> writes = new ArrayList<>();
   private final PromotionResponse.Builder response = PromotionResponse.newBuilder();
 
@@ -139,6 +140,9 @@ final class Promotion {
         .limit(WARNINGS_MAX)
         .forEach(
             name -> response.addWarnings("neither side has the property " + Findings.quoted(name)));
+    String layer = scope.layers().prefixOf(scope.target()).orElse("");
+    source.getPropertiesList().forEach(one -> onlyInSource.add(groupOf(layer, one.getName())));
+    target.getPropertiesList().forEach(one -> onlyInSource.remove(groupOf(layer, one.getName())));
     Map<String, StoredValue> origins = new HashMap<>();
     for (PropertyUpdate.Write copy : copies) {
       Octets key = Octets.utf8(copy.key());
@@ -280,13 +284,14 @@ final class Promotion {
     }
   }
 
-  /** A promoted value may refer to a secret that stays behind, and that the target lacks. */
+  /** A promoted value may refer to a property that stays behind, and that the target lacks. */
   private void warnOfOpenReferences() {
     Set<String> missing =
         response.getSecretKeysList().stream()
             .map(name -> groupOf(Octets.utf8(name)))
             .collect(Collectors.toCollection(HashSet::new));
-    stored.keySet().forEach(key -> missing.remove(groupOf(key)));
+    missing.addAll(onlyInSource);
+    Sets.union(stored.keySet(), offered.keySet()).forEach(key -> missing.remove(groupOf(key)));
     offered.forEach(
         (key, offer) -> {
           String layer = scope.layers().prefixOf(key.toString()).orElse("");
@@ -304,7 +309,8 @@ final class Promotion {
                   name ->
                       response.addWarnings(
                           Findings.quoted(key.toString())
-                              + " refers to the secret "
+                              + " refers to "
+                              + (secretGroups.contains(groupOf(layer, name)) ? "the secret " : "")
                               + Findings.quoted(name)
                               + ", which is left out; set it in the target too"));
         });

@@ -60,7 +60,7 @@ public class PromotionsResource {
       String previewId,
       @Schema(description = "Absent for a preview, and if nothing changes.") String draft,
       String draftId,
-      boolean needsApproval) {}
+      @Schema(description = "Absent if there is no draft.") Boolean needsApproval) {}
 
   /** One key of the target. */
   public record PromotionChange(
@@ -125,6 +125,6 @@ public class PromotionsResource {
                     done.getPreviewId(),
                     emptyToNull(done.getDraft()),
                     emptyToNull(done.getDraftId()),
-                    done.getNeedsApproval()));
+                    done.getDraft().isEmpty() ? null : done.getNeedsApproval()));
   }
 }

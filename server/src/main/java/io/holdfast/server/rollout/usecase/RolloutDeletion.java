@@ -56,7 +56,9 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
               + one.title()
               + (one.target().equals(application.target())
                   ? ""
-                  : " of " + one.target() + ", also with its changes to other applications"));
+                  : " of "
+                      + one.target()
+                      + ", with any changes that it has for other applications"));
     }
     deletion.run(Stage.ROLLOUTS, who -> deleteRollouts(who, application));
     if (addRules(deletion, reader)) {

@@ -210,6 +210,10 @@ class ApplicationOperationsTest extends GitOpsFixture {
                 + " target too"),
         promote(preview).getWarningsList());
     assertEquals(
+        List.of(
+            "config/warned,prod/url refers to token, which is left out; set it in the target too"),
+        promote(preview.clone().addProperties("url")).getWarningsList());
+    assertEquals(
         List.of("neither side has the property ulr"),
         promote(preview.clone().addProperties("ulr")).getWarningsList());
     assertEquals(
