@@ -53,7 +53,7 @@ class EveryChangeIsAuditedTest {
       Pattern.compile(
           "KV/Range(Stream)?|Watch/Watch|Lease/Lease(KeepAlive|TimeToLive|Leases)"
               + "|Election/(Leader|Observe)|Cluster/MemberList|Maintenance/(Status|Snapshot)|Audit/Authors"
-              + "|Roles/Get|Tenants/List|Encryption/(Status|Ranges)|Schemas/(List|Check|CheckVersion|Properties|Plan|Layers)"
+              + "|Roles/Get|Tenants/List|Encryption/(Status|Ranges)|Schemas/(List|Check|CheckVersion|Properties|Plan|Layers|Instances)"
               + "|Rollouts/(Get|List|Diff|Plan|Overlay|ListApprovalRules)"
               + "|Previews/(Preview|PreviewInParts)|Alerts/List|History/(List|PlanRollback)"
               + "|Applications/(Describe|List)"

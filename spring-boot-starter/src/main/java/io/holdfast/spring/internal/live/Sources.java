@@ -55,6 +55,7 @@ record Sources(
     String list =
         ListNames.elements(name).stream().findFirst().map(ListNames.Element::list).orElse(name);
     // A copy: Boot reuses the text for the next lookup, which must not count as an enumeration.
+    @SuppressWarnings("UnnecessaryStringBuilder")
     ConfigurationPropertyName whole =
         ConfigurationPropertyName.adapt(
             new StringBuilder(list.contains("[") ? list : Names.dashed(list)), '.');
