@@ -55,11 +55,7 @@ class OnQuarkusIT extends MappingCases {
   Set<String> readOnce() {
     Set<String> all = new HashSet<>(super.readOnce());
     all.addAll(
-        List.of(
-            "the constructor of Bell",
-            "Extensions.started()",
-            "the constructor of Taxed",
-            "Card.name()"));
+        List.of("the constructor of Bell", "Extensions.started()", "the constructor of Taxed"));
     return all;
   }
 
