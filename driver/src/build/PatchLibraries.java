@@ -16,7 +16,7 @@ import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
- * Disables two features of the relocated libraries in a jar, for which they have no option. Fails
+ * Disables three features of the relocated libraries in a jar, for which they have no option. Fails
  * if a new version of a library no longer has one of the calls.
  */
 final class PatchLibraries {
@@ -37,6 +37,10 @@ final class PatchLibraries {
       replaceCalls(jar, "channel/FrameLogging", "transportLogsFrames", Opcodes.ICONST_0);
       // From Java 24, sun.misc.Unsafe causes a warning. Without it, protobuf uses plain arrays.
       replaceCalls(jar, "protobuf/UnsafeUtil", "getUnsafe", Opcodes.ACONST_NULL);
+      // To print a message, protobuf looks up all its accessors by name, and shrinking removes
+      // most of them. The text would also contain passwords and values.
+      removeToString(jar, "protobuf/AbstractMessage");
+      removeToString(jar, "protobuf/AbstractMessage$Builder");
     }
   }
 
@@ -44,8 +48,7 @@ final class PatchLibraries {
   private static void replaceCalls(FileSystem jar, String type, String called, int... opcodes)
       throws IOException {
     Path file = find(jar, type);
-    ClassNode node = new ClassNode();
-    new ClassReader(Files.readAllBytes(file)).accept(node, 0);
+    ClassNode node = read(file);
     boolean found = false;
     for (MethodNode method : node.methods) {
       for (AbstractInsnNode instruction : method.instructions.toArray()) {
@@ -61,6 +64,26 @@ final class PatchLibraries {
     if (!found) {
       throw new IllegalStateException(file + " does not call " + called + "; update this patch");
     }
+    write(node, file);
+  }
+
+  /** Lets a class inherit toString from Object. */
+  private static void removeToString(FileSystem jar, String type) throws IOException {
+    Path file = find(jar, type);
+    ClassNode node = read(file);
+    if (!node.methods.removeIf(method -> method.name.equals("toString"))) {
+      throw new IllegalStateException(file + " has no toString; update this patch");
+    }
+    write(node, file);
+  }
+
+  private static ClassNode read(Path file) throws IOException {
+    ClassNode node = new ClassNode();
+    new ClassReader(Files.readAllBytes(file)).accept(node, 0);
+    return node;
+  }
+
+  private static void write(ClassNode node, Path file) throws IOException {
     ClassWriter writer = new ClassWriter(0);
     node.accept(writer);
     FileTime modified = Files.getLastModifiedTime(file);

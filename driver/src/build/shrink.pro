@@ -16,19 +16,6 @@
 -keep class * extends io.holdfast.*.shaded.grpc.ManagedChannelProvider { <init>(); }
 -keep class * extends io.holdfast.*.shaded.grpc.NameResolverProvider { <init>(); }
 
-# Messages find their own accessors by name, for toString and equals.
--keepclassmembers class io.holdfast.*.shaded.api.** extends io.holdfast.*.shaded.google.protobuf.GeneratedMessage {
-  public *** get*(...);
-  public boolean has*();
-}
--keepclassmembers class io.holdfast.*.shaded.api.** extends io.holdfast.*.shaded.google.protobuf.GeneratedMessage$Builder {
-  public *** get*(...);
-  public boolean has*();
-  public *** set*(...);
-  public *** add*(...);
-  public *** clear*();
-}
-
 # EnumSet, EnumMap and valueOf ask for them by name.
 -keepclassmembers enum * {
   public static **[] values();

@@ -146,6 +146,18 @@ class PackedJarTest {
     }
   }
 
+  /** protobuf's own toString would fail, because it needs accessors that the jar does not have. */
+  @Test
+  void aMessageCanBePrinted() throws IOException, ReflectiveOperationException {
+    URL[] onlyTheJar = {jar.toUri().toURL()};
+    try (URLClassLoader classes =
+        new URLClassLoader(onlyTheJar, ClassLoader.getPlatformClassLoader())) {
+      Class<?> type = classes.loadClass("io.holdfast.driver.shaded.api.etcdserverpb.PutRequest");
+      String text = type.getMethod("getDefaultInstance").invoke(null).toString();
+      assertTrue(text.startsWith(type.getName() + "@"), text);
+    }
+  }
+
   /** Runs the program in a JVM that has the jar and nothing else, and answers what it printed. */
   private static List<String> run(String... arguments)
       throws IOException, InterruptedException, URISyntaxException {
