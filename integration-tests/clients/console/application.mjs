@@ -77,7 +77,7 @@ await play({
     await see('501 properties');
     assert.equal(await page.getByLabel('Profile').inputValue(), 'prod');
     assert.match((await row('db.pool.size').innerText()).replace(/\s+/g, ' '),
-      new RegExp(`60 Edit orders,prod hides orders 10 hides application in application.yaml 5 int required, ≥ 1, ≤ 100 \\d\\S+, \\S+ by root 2 rejected it 1 override it 38 received it 9 applied it`));
+      new RegExp(`60 Edit orders,prod hides orders 10 hides application in application.yaml 5 int required, ≥ 1, ≤ 100 \\d\\S+, \\S+ by root 2 rejected it 1 overrides it 38 received it 9 applied it`));
     await see('3 need a restart', row('db.url'));
     await see('in application.yaml', row('mail.host'));
     await see('PT30M', cell('basket.lifetime', 'Default'));

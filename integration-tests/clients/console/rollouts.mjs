@@ -57,9 +57,10 @@ await play({
     await see('only through an approved draft', dialog);
     await lookAtBothSizes('approval-required');
     assert.equal(await dialog.getByLabel('Emergency').isVisible(), false);
+    await textbox('Message (optional)').fill(`More connections ${MARKUP}`);
     await button('Request approval').click();
     await textbox('Name').fill('larger-pool');
-    await textbox('Message').fill(`More connections ${MARKUP}`);
+    assert.equal(await named('Request approval').getByLabel('Message').count(), 0, 'the review has asked for the message');
     await look('save-as-draft');
     await button('Send request', named('Request approval')).click();
     await state('draft');
@@ -137,6 +138,8 @@ await play({
 
   async 'an emergency turns the request for approval into a write'() {
     await open('edit/config/till/pool');
+    await see('This key is protected', main);
+    await lookAtBothSizes('edit-protected');
     await type('12');
     await button('Review changes').click();
     await button('Request approval').waitFor();

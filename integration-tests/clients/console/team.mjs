@@ -30,6 +30,8 @@ const assertMasked = async () => assert.doesNotMatch(await page.content(), /hunt
 const read = async (profile, start) => (await get(`properties?application=payments&profile=${profile}`)).properties
   .filter(({name}) => name.startsWith(start)).map(({value}) => value).join();
 
+const focusOn = control => control.and(page.locator(':focus')).waitFor();
+
 async function edit(name, value) {
   await button(`Edit ${name}`).click();
   await textbox(name).fill(value);
@@ -112,7 +114,7 @@ await play({
     await addUser('avi', 'payments-approvers');
     await link('Applications').click();
     await page.reload();
-    await see('dev', row('payments'));
+    await see(/dev\s*prod protected/, row('payments'));
     assert.deepEqual((await get('properties?application=payments&profile=prod')).properties, []);
     await button('Create application').click();
     await textbox('Name').fill('paymets');
@@ -136,18 +138,30 @@ await play({
   },
 
   async 'an inherited property is edited for one profile, unless another layer is chosen'() {
+    await open('properties/config/payments,prod');
+    await see('Changes to prod need approval.', main.locator('.title.protected'));
+    await lookAtBothSizes('team-protected');
+    await open('properties/config/payments');
+    await see('Changes that reach prod can need approval.', main.locator('.title'));
     await open('properties/config/payments,dev');
+    await main.locator('.title:not(:has(.protection))').waitFor();
     await edit('mail.port', '2525');
     await page.getByLabel('Write mail.port to').selectOption('payments');
+    await see('all profiles, partly protected', row('mail.port'));
     await button('Review changes').click();
     await see('prod', plan());
     assert.deepEqual(await cellsOf(plan()), ['mail.port (no profile) dev prod 25 in payments 2525 in payments']);
     await confirm('Cancel');
     await button('Discard').click();
-    await edit('mail.port', '2525');
+    await focusOn(button('Edit mail.port'));
+    await page.keyboard.press('Enter');
+    await focusOn(textbox('mail.port'));
+    await textbox('mail.port').fill('2525');
     await look('team-edit');
     await button('Review changes').click();
     await confirm('Save');
+    await see('2525', row('mail.port').locator('.value'));
+    await focusOn(button('Edit mail.port'));
     assert.deepEqual([await read('dev', 'mail.port'), await read('prod', 'mail.port')], ['2525', '25']);
   },
 
@@ -184,6 +198,7 @@ await play({
     await lookAtBothSizes('team-profiles');
     await button('Review changes').click();
     await confirm('Promote');
+    await focusOn(main.locator('div:has(> div > .comparison)'));
     assert.deepEqual([await read('test', 'hosts'), await read('test', 'mail.port')], ['x,b,c', '25']);
   },
 

@@ -43,16 +43,26 @@ public class ApplicationsResource {
       @Schema(
               enumeration = {"application", "partial", "none"},
               description = "Whether the new values of all layers are encrypted, or of some.")
-          String encryption) {
+          String encryption,
+      @Schema(description = "What each approval rule protects.") List<Protection> protections) {
     static ApplicationSummary of(ApplicationInfo info) {
       return new ApplicationSummary(
           info.getPrefix(),
           info.getName(),
           List.copyOf(info.getProfilesList()),
           List.copyOf(info.getApprovalRulesList()),
-          info.getEncryption());
+          info.getEncryption(),
+          info.getProtectionsList().stream()
+              .map(one -> new Protection(one.getRule(), one.getProfile(), one.getPartial()))
+              .toList());
     }
   }
+
+  /** The part of an application whose changes need approval. */
+  public record Protection(
+      @Schema(description = "The prefix of the approval rule.") String rule,
+      @Schema(description = "Empty if the rule applies to all profiles.") String profile,
+      @Schema(description = "Whether it covers only some properties.") boolean partial) {}
 
   /** The request of a creation. */
   @Schema(requiredProperties = "name", additionalProperties = Schema.False.class)

@@ -91,6 +91,7 @@ final class Descriptions {
                 .filter(rule -> rule.concerns(keys))
                 .map(DraftService.Rule::prefix)
                 .toList())
+        .addAllProtections(Protections.of(keys, rules))
         .setEncryption(mayReadSome(keys) ? encryptionOf(member, keys) : "none")
         .build();
   }

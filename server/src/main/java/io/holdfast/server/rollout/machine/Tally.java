@@ -99,7 +99,11 @@ final class Tally {
     List<String> properties = propertiesIn(state);
     int count = properties.size() + unnamed(state);
     if (properties.isEmpty()) {
-      return Optional.of("the state of " + count + " properties is " + state.label())
+      return Optional.of(
+              "the state of "
+                  + count
+                  + (count == 1 ? " property is " : " properties is ")
+                  + state.label())
           .filter(any -> count > 0);
     }
     Findings.Finding first = finding(properties.get(0), state);

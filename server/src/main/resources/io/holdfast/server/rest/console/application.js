@@ -7,6 +7,7 @@ import {livePart} from './live.js';
 import {addressOf, concerns, folderOf, layerOf, placeOf, placeOfReport, readSchemas} from './places.js';
 import {profilesTab} from './profiles.js';
 import {propertiesTab} from './properties.js';
+import {protectionBadge, protectionOf, protectionText} from './protection.js';
 import {mayChange, mayCreateIn, mayRead} from './rights.js';
 import {rolloutBanner, rolloutsTab} from './rollouts.js';
 import {setupTab} from './setup.js';
@@ -14,7 +15,7 @@ import {shownName} from './text.js';
 import {historyTab} from './timeline.js';
 import {importTab} from './transfer.js';
 
-/** By page. `render(place, signal, profiles, filter)` gives a tab's content. A tab that could only refuse the user is not offered. */
+/** By page. `render(place, signal, profiles, filter, protections)` gives a tab's content. A tab that could only refuse the user is not offered. */
 const TABS = {
   properties: {title: 'Properties', render: propertiesTab},
   'text-of': {title: 'Text', render: textTab, isOffered: place => mayChange({prefix: layerOf(place)})},
@@ -34,15 +35,17 @@ export const APPLICATION_PAGES = Object.fromEntries(Object.entries(TABS).map(([p
   section: 'applications',
   async render(name, signal, filter) {
     const place = placeOf(name);
-    const [{application: {profiles: known, encryption}}, schemas, read] = await Promise.all([describe(place), readSchemas(), readReports(place.application)]);
+    const [{application: {profiles: known, encryption, protections}}, schemas, read] = await Promise.all([describe(place), readSchemas(), readReports(place.application)]);
     // Instances may run with several profiles at once.
     const lists = [...schemas.map(schema => schema.place), ...(read?.reports ?? []).map(placeOfReport)].filter(one => folderOf(one) === folderOf(place) && isReadable(one));
     const profiles = [...new Set(['', place.profile, ...known, ...lists.map(({profile}) => profile)])].sort();
-    return [heading(page, place, profiles, encryption), render !== rolloutsTab && rolloutBanner(place, signal), await render(place, signal, profiles, filter)];
+    return [heading(page, place, profiles, encryption, protections), render !== rolloutsTab && rolloutBanner(place, signal),
+      await render(place, signal, profiles, filter, protections)];
   },
 }]));
 
-function heading(current, place, profiles, encryption) {
+function heading(current, place, profiles, encryption, protections) {
+  const protection = protectionOf(protections, place.profile);
   const open = profile => { location.hash = addressOf(current, {...place, profile}); };
   const choice = element('select', {
     onchange: async () => {
@@ -56,8 +59,9 @@ function heading(current, place, profiles, encryption) {
   }, profiles.map(value => element('option', {value, selected: value === place.profile}, value || '(none)')), element('option', {value: ANOTHER}, 'Other …'));
   return [
     element('nav', {class: 'trail wide-only', 'aria-label': 'Breadcrumb'}, element('a', {href: '#/applications'}, 'All applications')),
-    element('div', {class: 'bar title inline'}, element('h1', {}, shownName(place.application)), field('Profile', choice),
-      encryption !== 'none' && encryptionBadge(encryption), element('span', {class: 'grow'}),
+    element('div', {class: `bar title inline${protection === 'protected' ? ' protected' : ''}`}, element('h1', {}, shownName(place.application)), field('Profile', choice),
+      protectionBadge(protections, place.profile), encryption !== 'none' && encryptionBadge(encryption),
+      element('span', {class: 'grow'}, protection && protectionText(protections, place.profile)),
       element('a', {class: 'button', href: address('folder', folderOf(place))}, 'Browse keys')),
     element('nav', {class: 'tabs', 'aria-label': 'Application'}, Object.entries(TABS).map(([page, {title, isOffered = () => true}]) =>
       isOffered(place) && element('a', {href: addressOf(page, place), 'aria-current': page === current && 'page'}, title))),

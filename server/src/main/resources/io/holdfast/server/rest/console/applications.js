@@ -4,6 +4,7 @@ import {address, badge, bar, button, count, element, input, note} from './dom.js
 import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportsNote} from './instances.js';
 import {livePart, onChange} from './live.js';
 import {DEFAULT_PREFIX, addressOf, folderOf, placeOfReport, readSchemas, usualPrefixOf} from './places.js';
+import {protectionBadge} from './protection.js';
 import {mayChange, mayCreateIn, nameOf, rights} from './rights.js';
 import {createApplication} from './setup.js';
 import {Sorting} from './sorting.js';
@@ -121,10 +122,12 @@ const usual = places => [...Map.groupBy(places, place => place.profile).values()
 export const applicationLink = ({places}, content = shownName(places[0].application)) =>
   element('a', {href: addressOf('properties', usual(places)), class: 'line'}, element('strong', {}, content));
 
-function row({folder, place, places, profiles, encryption, schemas, instances, change}) {
+function row({folder, place, places, profiles, encryption, protections, schemas, instances, change}) {
   return [
-    [applicationLink({places}), encryption !== 'none' && [' ', encryptionBadge(encryption)], place.prefix !== DEFAULT_PREFIX && note(folder)],
-    profiles.length > 0 && bar(profiles.map(profile => element('a', {href: addressOf('properties', {...place, profile}), class: 'key'}, profile))),
+    [applicationLink({places}), encryption !== 'none' && [' ', encryptionBadge(encryption)],
+      profiles.length === 0 && [' ', protectionBadge(protections, '')], place.prefix !== DEFAULT_PREFIX && note(folder)],
+    profiles.length > 0 && bar(profiles.map(profile =>
+      element('span', {}, element('a', {href: addressOf('properties', {...place, profile}), class: 'key line'}, profile), ' ', protectionBadge(protections, profile)))),
     schemas.length > 0
       && [[...new Set(schemas.map(({version, id}) => (version ? `version ${version}` : id)))].join(', '), ' ', badge(schemas[0].mode, schemas[0].mode === 'enforce' ? 'good' : 'warn')],
     instances.length > 0 && currentBadge(instances),

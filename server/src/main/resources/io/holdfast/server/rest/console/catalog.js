@@ -24,7 +24,7 @@ export async function readLayers({prefix, application} = {}) {
 export const isReadable = ({prefix, application, profile}) =>
   profile.split(',').every(one => mayRead({prefix: `${prefix}${application}${one && ','}${one}/`}));
 
-/** Each has its `place`, and what the member says of it: profiles, approvalRules and encryption. */
+/** Each has its `place`, and what the member says of it: profiles, approvalRules, protections and encryption. */
 export const readApplications = async prefix => (await api.get('applications', {prefix})).applications
   .map(one => ({...one, place: {prefix: one.prefix, application: one.name, profile: ''}}));
 

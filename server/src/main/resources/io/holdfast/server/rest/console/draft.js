@@ -21,18 +21,21 @@ export const guessTarget = keys => [...foldersAbove(keys[0]).slice(0, 1), ''].ma
 export const proposedName = target =>
   `${placeOf(target).application.replace(/[^A-Za-z0-9]+/g, '-').replace(/^-/, '').slice(0, 30) || 'draft'}-${new Date().toISOString().replace(/[-:]|\..*/g, '').replace('T', '-')}`;
 
-/** Resolves with the draft's name and ID, or with undefined if the visitor cancels. `create` replaces the request that stores the changes. */
+/**
+ * Resolves with the draft's name and ID, or with undefined if the visitor cancels. `create` replaces the request that stores the changes.
+ * It asks for a message only if `message` is undefined.
+ */
 export async function saveAsDraft(target, changes, {overrides, message, replaced, needsApproval, create}) {
   let name;
   const [title, verb] = needsApproval ? ['Request approval', 'Send request'] : ['Save as draft', 'Save draft'];
   await ask(title, verb, async data => {
-    const draft = {name: data.get('name').trim(), target: data.get('target').trim().replace(/\/?$/, '/'), message: data.get('message').trim(),
+    const draft = {name: data.get('name').trim(), target: data.get('target').trim().replace(/\/?$/, '/'), message: (message ?? data.get('message')).trim(),
       replace: data.get('name').trim() === replaced?.name};
     name = referenceOf(await overrides.send(headers => (create ? create(draft, headers) : postInParts('rollouts', draft, changes, headers))));
     draftsChanged();
   },
   note(needsApproval && 'The changes become a draft in the inbox of its approvers. ', 'No instance sees a draft until you start its rollout.'),
-  field('Message', input('message', {value: message, placeholder: 'Why this change is needed'})),
+  message === undefined && field('Message (optional)', input('message', {placeholder: 'Why this change is needed'})),
   field('Name', input('name', {value: replaced?.name ?? proposedName(target), required: true, class: 'key'})),
   field('Application folder', input('target', {value: target, required: true, readonly: Boolean(create), class: 'key'})));
   return name;

@@ -6,6 +6,7 @@ import {heading} from './heading.js';
 import {creating} from './layers.js';
 import {LITERAL, expansionWarning} from './literal.js';
 import {throttled} from './live.js';
+import {keyProtection} from './protection.js';
 import {APPLIED, review, sameEntry} from './review.js';
 import {secretSpans, withMasks} from './secrets.js';
 import {hasInvisible} from './text.js';
@@ -56,7 +57,9 @@ async function editor({page, key, before, isNew, back}, signal) {
   }
   const typed = () => ({key: isNew ? name.value : key, value: withLineEndsOf(before, area.value), contentType: type.value});
   const verdict = element('span', {class: 'quiet', role: 'status'});
-  const validate = validation(area, verdict, typed);
+  const protection = keyProtection();
+  await protection.show(typed());
+  const validate = validation(area, verdict, typed, protection);
   validate();
   const mask = async () => area.value !== '' && area.mask(secretSpans(...await withMasks([{...typed(), value: area.value}])));
   const leave = target => {
@@ -76,7 +79,7 @@ async function editor({page, key, before, isNew, back}, signal) {
       drafts.delete(page);
     }
   },
-  drafts.has(page) && note('Unsaved draft restored. Cancel discards it.'),
+  protection.notice, drafts.has(page) && note('Unsaved draft restored. Cancel discards it.'),
   isNew && field('Key (use slashes for folders)', name), area.field,
   bar(field('Content type', type), await mask() && revealButton(area, mask), verdict),
   bar(submit('Review changes'), button('Cancel', () => leave(back)), element('kbd', {class: 'quiet'}, 'Ctrl+Enter')));
@@ -101,12 +104,12 @@ export function revealButton(area, mask) {
 const PAUSE_MILLIS = 300;
 
 /** Returns a function that shows the problems of what is typed, after a pause. */
-function validation(area, verdict, typed) {
+function validation(area, verdict, typed, protection) {
   return throttled(async () => {
     area.highlight(/\.(\w+)$/.exec(typed().key)?.[1] ?? '', typed().contentType);
     await new Promise(resolve => { setTimeout(resolve, PAUSE_MILLIS); });
     const entry = typed();
-    const syntax = await syntaxProblems(entry);
+    const [syntax] = await Promise.all([syntaxProblems(entry), protection.show(entry)]);
     const problems = syntax.some(({mood}) => mood === 'bad') ? syntax : [...syntax, ...await schemaProblems(entry)];
     if (entry.value === typed().value) {
       area.showProblems(problems);

@@ -3,6 +3,7 @@ import {bar, button, checkbox, count, element, field, fill, input, note, say, ta
 import {livePart} from './live.js';
 import {concerns, layerOf, profileTitle, readProperties} from './places.js';
 import {promote} from './promotion.js';
+import {protectionBadge} from './protection.js';
 import {mayCreateIn} from './rights.js';
 import {compare} from './sorting.js';
 import {keyLink, relaxed, shownName} from './text.js';
@@ -21,7 +22,7 @@ async function readSide(place, profile) {
 
 const choice = (profiles, chosen) => element('select', {}, profiles.map(value => element('option', {value, selected: value === chosen}, profileTitle(value))));
 
-export function profilesTab(place, signal, profiles) {
+export function profilesTab(place, signal, profiles, searched, protections) {
   if (profiles.length === 1) {
     return note('This application has no profiles yet. To create one, choose “Other …” as the profile and set a property.');
   }
@@ -32,7 +33,7 @@ export function profilesTab(place, signal, profiles) {
   const columns = profiles.map(profile => checkbox('profile', profileTitle(profile), first.includes(profile), profile));
   const filter = input('filter', {type: 'search', class: 'filter', 'aria-label': 'Filter by name', placeholder: 'Filter by name …'});
   const equal = checkbox('equal', 'Show equal values');
-  const promotion = promotionBar(place, profiles, selected, () => part.refresh());
+  const promotion = promotionBar(place, profiles, protections, selected, () => part.refresh(), () => part.focus({preventScroll: true}));
   const tick = (name, group) => promotion && element('input', {
     type: 'checkbox',
     checked: selected.has(group),
@@ -77,7 +78,7 @@ function cell(property, place, secret) {
 }
 
 /** Undefined if the user may change no profile. */
-function promotionBar(place, profiles, selected, onChange) {
+function promotionBar(place, profiles, protections, selected, onChange, onClear) {
   const targets = profiles.filter(profile => mayCreateIn(layerOf({...place, profile})));
   if (targets.length === 0) {
     return undefined;
@@ -88,8 +89,11 @@ function promotionBar(place, profiles, selected, onChange) {
   const clear = () => {
     selected.clear();
     made.refresh();
+    onClear();
   };
-  const made = element('div', {class: 'bar pending inline', hidden: true}, tally, field('Promote from', from), field('To', to),
+  const protection = element('span', {role: 'status'}, protectionBadge(protections, to.value));
+  to.addEventListener('change', () => fill(protection, protectionBadge(protections, to.value)));
+  const made = element('div', {class: 'bar pending inline', hidden: true}, tally, field('Promote from', from), field('To', to), protection,
     button('Review changes', async () => await promoteSelected(place, from.value, to.value, selected) && clear(), {class: 'main'}), button('Clear', clear));
   made.refresh = () => {
     made.hidden = selected.size === 0;

@@ -9,6 +9,7 @@ import {creating} from './layers.js';
 import {isExpanded} from './literal.js';
 import {changed, onChange, throttled} from './live.js';
 import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readProperties, secretsOf, sourcesOf} from './places.js';
+import {protectionOf} from './protection.js';
 import {review} from './review.js';
 import {mayChange, mayCreateIn} from './rights.js';
 import {withMasks} from './secrets.js';
@@ -20,9 +21,11 @@ const HEADS = ['Property', 'Value', 'Layer', 'Type', 'Default', 'Last change', '
 const ROWS_STEP = 100;
 const RETRY_MILLIS = 3000;
 const MODES = {enforce: ['schema enforced', 'good'], warn: ['schema warns only', 'warn'], off: ['schema checks off', 'warn']};
+/** By state: what several instances do, its mood, and what one instance does if that differs. */
 const STATES = {
-  rejected: ['rejected it', 'bad'], 'build-time': ['fixed it at build time', 'bad'], startup: ['need a restart', 'warn'], overridden: ['override it', 'warn'],
-  unread: ['have not read it', ''], unchanged: ['have it in their files', ''], pending: ['unconfirmed', ''], received: ['received it', ''], applied: ['applied it', 'good'],
+  rejected: ['rejected it', 'bad'], 'build-time': ['fixed it at build time', 'bad'], startup: ['need a restart', 'warn', 'needs a restart'],
+  overridden: ['override it', 'warn', 'overrides it'], unread: ['have not read it', '', 'has not read it'],
+  unchanged: ['have it in their files', '', 'has it in its files'], pending: ['unconfirmed', ''], received: ['received it', ''], applied: ['applied it', 'good'],
 };
 const EXPLANATIONS = {
   pending: 'Unconfirmed: the instance has not reported since this value was stored.',
@@ -41,7 +44,7 @@ const VIEWS = {
   edited: ['Being edited', (property, edits) => edits.has(property.name)],
 };
 
-export const propertiesTab = (place, signal, profiles, filter) => new PropertyTable(place, signal, filter).content;
+export const propertiesTab = (place, signal, profiles, filter, protections) => new PropertyTable(place, signal, filter, protections).content;
 
 /** Who wrote these properties and when, by revision: from the history, or else from the audit log. */
 async function authorsOf(place, properties) {
@@ -59,10 +62,15 @@ async function authorsOf(place, properties) {
 
 const countOf = groups => groups.reduce((sum, {names}) => sum + names.length, 0);
 
+function stateBadge(state, groups) {
+  const [many, mood, one = many] = STATES[state];
+  return badge(count(countOf(groups), one, many), mood);
+}
+
 function showInstances({name, instances}) {
   const box = dialog(`Instances with ${name}`, element('div', {class: 'changes', role: 'group', 'aria-label': 'Instances', tabindex: '0'},
-    Object.entries(STATES).filter(([state]) => instances[state]).map(([state, [text, mood]]) => [
-      bar(badge(`${countOf(instances[state])} ${text}`, mood)), EXPLANATIONS[state] && note(EXPLANATIONS[state]),
+    Object.entries(STATES).filter(([state]) => instances[state]).map(([state, [, mood]]) => [
+      bar(stateBadge(state, instances[state])), EXPLANATIONS[state] && note(EXPLANATIONS[state]),
       instances[state].map(({detail, names}) => [
         detail && element('p', {class: `notice ${mood}`}, detail),
         element('ul', {class: 'names'}, names.toSorted((one, other) => one.localeCompare(other, 'en', {numeric: true})).map(one => element('li', {}, one)))])])),
@@ -73,7 +81,10 @@ function showInstances({name, instances}) {
 /** Rows are replaced one by one and only when they change, so that live updates do not disturb typing. */
 class PropertyTable {
   #place;
+  #protections;
   #edits;
+  /** The property that gets the focus from #shown as soon as it has a row. */
+  #awaited;
   #state;
   #wanted = ROWS_STEP;
   #rows = new Map();
@@ -81,7 +92,7 @@ class PropertyTable {
   #summary = element('div', {class: 'summary'}, note('Loading …'));
   #filter = input('filter', {type: 'search', class: 'filter', 'aria-label': 'Filter by name or value', placeholder: 'Filter by name or value …'});
   #view = select('view', Object.fromEntries(Object.entries(VIEWS).map(([view, [text]]) => [view, text])));
-  #shown = element('span', {class: 'quiet grow', role: 'status'});
+  #shown = element('span', {class: 'quiet grow', role: 'status', tabindex: '-1'});
   #add = button('Add property', () => this.#addProperty(), {hidden: true});
   #table = table('Properties', HEADS, []);
   #more = button('Show more', () => {
@@ -103,8 +114,9 @@ class PropertyTable {
     this.#render();
   });
 
-  constructor(place, signal, filter = '') {
+  constructor(place, signal, filter, protections) {
     this.#filter.value = filter;
+    this.#protections = protections;
     this.#place = place;
     this.#edits = editsOf(addressOf('properties', place));
     this.#view.ariaLabel = 'Show';
@@ -168,7 +180,7 @@ class PropertyTable {
     const fresh = element('div', {}, bar(
       element('span', {class: 'layers grow'}, quiet('Layers: '), layers.map((layer, at) =>
         [at > 0 && quiet(' › '), element('a', {href: address('folder', layer), class: 'key'}, layerName(layer, this.#place))])),
-      troubled > 0 && button(`${troubled} ${troubled === 1 ? 'needs' : 'need'} attention`, () => {
+      troubled > 0 && button(count(troubled, 'needs attention', 'need attention'), () => {
         this.#view.value = 'attention';
         this.#filter.value = '';
         this.#render();
@@ -188,7 +200,8 @@ class PropertyTable {
     }
   }
 
-  #render() {
+  /** @param focused the property that keeps the focus, even if its controls are replaced */
+  #render(focused = this.#focusedName()) {
     if (!this.#state) {
       return;
     }
@@ -212,6 +225,16 @@ class PropertyTable {
       fill(this.#shown, shown);
     }
     this.#renderPending();
+    if (focused !== undefined && !body.contains(document.activeElement)) {
+      const {row} = this.#rows.get(focused) ?? {};
+      this.#awaited = focused;
+      ((kept.has(row) && row.querySelector('.value > button, input, select, textarea')) || this.#shown).focus({preventScroll: true});
+    }
+  }
+
+  #focusedName() {
+    const {activeElement} = document;
+    return activeElement === this.#shown ? this.#awaited : [...this.#rows].find(([, {row}]) => row.contains(activeElement))?.[0];
   }
 
   #renderPending() {
@@ -278,12 +301,12 @@ class PropertyTable {
   }
 
   #layerChoice(edit, writable) {
-    const reach = element('p', {class: 'quiet'}, reachOf(edit.layer));
+    const reach = element('p', {class: 'quiet'}, reachOf(edit.layer, this.#protections));
     const choice = element('select', {
       'aria-label': `Write ${edit.property.name} to`,
       onchange: () => {
         Object.assign(edit, {layer: choice.value, isPlaced: true});
-        fill(reach, reachOf(edit.layer));
+        fill(reach, reachOf(edit.layer, this.#protections));
         this.#render();
       },
     }, writable.map(value => element('option', {value, selected: value === edit.layer}, value.slice(this.#place.prefix.length, -1))));
@@ -291,8 +314,8 @@ class PropertyTable {
   }
 
   #instancesCell({name, instances}) {
-    const states = Object.entries(STATES).filter(([state]) => instances[state]);
-    return states.length > 0 && button(states.map(([state, [text, mood]]) => [badge(`${countOf(instances[state])} ${text}`, mood), ' ']),
+    const states = Object.keys(STATES).filter(state => instances[state]);
+    return states.length > 0 && button(states.map(state => [stateBadge(state, instances[state]), ' ']),
       () => showInstances(this.#current(name)), {class: 'plain', title: 'List the instances'});
   }
 
@@ -321,10 +344,7 @@ class PropertyTable {
       (this.#controls.get(name)?.isConnected ? this.#controls.get(name) : this.#rows.get(name).row.querySelector('.value button')).focus();
     };
     const small = (text, action, label = `${text} ${name}`) => button(text, action, {class: 'small', 'aria-label': label});
-    const cancel = small('Cancel', () => {
-      this.#discard([name]);
-      this.#rows.get(name).row.querySelector('.value > button')?.focus();
-    }, `Cancel the edit of ${name}`);
+    const cancel = small('Cancel', () => this.#discard([name]), `Cancel the edit of ${name}`);
     if (edit.isRemoved) {
       return element('div', {class: 'value'}, element('span', {class: 'grow'}, badge('to be removed', 'bad')), cancel);
     }
@@ -362,9 +382,12 @@ class PropertyTable {
       ['select-one', 'number', 'date'].includes(control.type) && small('As text', change({isFreeText: true}), `Edit ${name} as text`), literal)];
   }
 
+  /** The focus returns to the property that was edited last, because the control that has it disappears. */
   #discard(names) {
-    [...names].forEach(name => this.#edits.delete(name));
-    this.#render();
+    const ended = [...names];
+    ended.forEach(name => this.#edits.delete(name));
+    this.#render(this.#focusedName() ?? ended.at(-1));
+    document.activeElement.scrollIntoView({block: 'nearest'});
   }
 
   async #addProperty() {
@@ -401,9 +424,10 @@ const declare = (name, verb, start, isOrdinary) => ask(`Mark ${name} as ${isOrdi
 }, note(isOrdinary ? 'Its name will no longer mask it, in any profile. It stays masked in the shared layers, if it contains credentials, or if a secret refers to it.'
   : 'It will be masked in all profiles, with the properties below it.', ' The history records this.'));
 
-function reachOf(layer) {
+function reachOf(layer, protections) {
   const {application, profile} = placeOf(layer);
-  return `${profile ? `only ${profile}` : 'all profiles'}${application === SHARED ? ', all applications' : ''}`;
+  const remark = application === SHARED ? 'all applications' : protectionOf(protections, profile);
+  return `${profile ? `only ${profile}` : 'all profiles'}${remark ? `, ${remark}` : ''}`;
 }
 
 /** For a value that is hidden only because another key of its layer was modified later. */

@@ -334,7 +334,8 @@ class Review {
       return;
     }
     const name = await saveAsDraft(this.#target(), this.#chosen().map(toRequest),
-      {overrides: this.#overrides, message: this.#message.value, replaced: this.#replaced, needsApproval: this.#needsApproval, create: this.#corrections.createDraft});
+      {overrides: this.#overrides, message: this.#message.isConnected ? this.#message.value : undefined,
+        replaced: this.#replaced, needsApproval: this.#needsApproval, create: this.#corrections.createDraft});
     if (name) {
       this.outcome = DRAFTED;
       this.box.close();

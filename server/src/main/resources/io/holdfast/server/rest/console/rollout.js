@@ -26,12 +26,12 @@ const PHASES = {
 
 /** By state: its name and mood. */
 const INSTANCE_STATES = {
-  waiting: ['stored values'],
+  waiting: ['using stored values'],
   pending: ['applying', 'warn'],
   healthy: ['healthy', 'good'],
   'not-ready': ['not ready, as before', 'warn'],
   failed: ['failed', 'bad'],
-  ineligible: ['cannot be chosen'],
+  ineligible: ['excluded from stages'],
 };
 
 const readRollout = path => api.get(path, {}, AbortSignal.timeout(TIMEOUT_MILLIS));

@@ -1,0 +1,25 @@
+package io.holdfast.server.application;
+
+import io.holdfast.api.holdfastpb.ApplicationProtection;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.member.usecase.DraftService;
+import java.util.List;
+
+/** Says which profiles of an application need approval, so that a client can show it early. */
+final class Protections {
+  private Protections() {}
+
+  /** Returns one for each rule that concerns the application. */
+  static List<ApplicationProtection> of(ApplicationKeys keys, List<DraftService.Rule> rules) {
+    return rules.stream()
+        .filter(rule -> rule.concerns(keys))
+        .map(
+            rule ->
+                ApplicationProtection.newBuilder()
+                    .setRule(rule.prefix())
+                    .setProfile(keys.profileOf(rule.prefix()).orElse(""))
+                    .setPartial(keys.ownLayerOf(rule.prefix()).isPresent())
+                    .build())
+        .toList();
+  }
+}
