@@ -171,6 +171,49 @@ await play({
     assert.equal(await link('other').count(), 0);
   },
 
+  async 'a revert restarts the instances, and a button restarts those that wait'() {
+    const announce = restartRequired => Promise.all(['b1', 'b2'].map(id => put(`holdfast/instances/pump/${id}`, JSON.stringify({
+      format: 1, instance: `pump-${id}`, id, revision: 1, since: new Date(), prefixes: ['config/pump/'], restart: {}, restartRequired,
+    }))));
+    await announce([]);
+    await post('rollouts', {name: 'workers', target: 'config/pump/', changes: [{key: 'config/pump/workers', value: '8'}]});
+    await post('rollouts/workers/start', {stages: '100%', restart: true});
+    await post('rollouts/workers/promote', {});
+    await open('rollout/workers');
+    await state('restart required');
+    await button('Revert').click();
+    assert.ok(await dialog.getByLabel('Restart the instances').isChecked());
+    await lookAtBothSizes('revert');
+    await confirm('Revert');
+    await page.waitForURL(url => url.hash.includes('/revert-workers'));
+    await state('restarting');
+    await see('a readiness check by pump-b1');
+    await lookAtBothSizes('restarting');
+    await act('Stop restarts');
+    await state('restart required');
+    await see('its restarts were stopped by root');
+    await button('Restart waiting instances').waitFor();
+    await lookAtBothSizes('restart-required');
+
+    await announce(['workers']);
+    await open('instances/config/pump');
+    await see('Restart required for');
+    await lookAtBothSizes('instances-waiting');
+    await button('Restart waiting instances').press('Enter');
+    await textbox('Reason').fill('the old value');
+    await lookAtBothSizes('restart');
+    await page.keyboard.press('Enter');
+    await state('restarting');
+    await see('the old value', main);
+    assert.equal(await button('Revert').count(), 0);
+    await lookAtBothSizes('restart-only');
+    await act('Stop restarts');
+    await state('restart required');
+    await act('Delete');
+    await Promise.all(['workers', 'revert-workers'].map(name => send('DELETE', `/api/v1/rollouts/${name}`)));
+    await call('kv/deleterange', {key: btoa('holdfast/instances/pump/'), range_end: btoa('holdfast/instances/pump0')});
+  },
+
   async 'the keys that hold drafts do not show their secrets'() {
     await open('search/holdfast/rollouts/data/');
     await see('holdfast/rollouts/data/', main);

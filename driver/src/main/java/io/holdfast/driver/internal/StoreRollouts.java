@@ -19,6 +19,7 @@ import io.holdfast.api.holdfastpb.RolloutListRequest;
 import io.holdfast.api.holdfastpb.RolloutOptionsRequest;
 import io.holdfast.api.holdfastpb.RolloutRequest;
 import io.holdfast.api.holdfastpb.RolloutResponse;
+import io.holdfast.api.holdfastpb.RolloutRestartRequest;
 import io.holdfast.api.holdfastpb.RolloutRevertRequest;
 import io.holdfast.api.holdfastpb.RolloutStartRequest;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
@@ -37,6 +38,7 @@ import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -268,10 +270,38 @@ final class StoreRollouts implements Rollouts {
 
   @Override
   public Rollout revert(String name, boolean force) {
+    return revert(name, force, false);
+  }
+
+  private Rollout revert(String name, boolean force, boolean noRestart) {
     return change(
         "revert",
         RolloutsGrpc.getRevertMethod(),
-        RolloutRevertRequest.newBuilder().setName(name).setForce(force).build());
+        RolloutRevertRequest.newBuilder()
+            .setName(name)
+            .setForce(force)
+            .setNoRestart(noRestart)
+            .build());
+  }
+
+  @Override
+  public Rollout revertWithoutRestarts(String name, boolean force) {
+    return revert(name, force, true);
+  }
+
+  @Override
+  public Optional<Rollout> restart(String layer, Duration startTimeout, boolean allowDowntime) {
+    RolloutRestartRequest request =
+        RolloutRestartRequest.newBuilder()
+            .setLayer(layer)
+            .setStartTimeoutMillis(startTimeout.toMillis())
+            .setAllowDowntime(allowDowntime)
+            .build();
+    RolloutResponse done =
+        calls.change("rollouts.restart", RolloutsGrpc.getRestartMethod(), request);
+    return done.hasRollout()
+        ? Optional.of(RolloutMessages.rollout(done.getRollout()))
+        : Optional.empty();
   }
 
   @Override

@@ -178,6 +178,10 @@ public record Rollout(
    *     and still run, although it was rolled back
    * @param restartCandidates only from {@link Rollouts#get}, while a stage waits for another
    *     instance to start: those that match it and run without the change
+   * @param awaitingRestart once it has completed: the instances of its layers that get the stored
+   *     values only when they restart. Only from {@link Rollouts#get}, and for the latest of each
+   *     environment in the list of a target
+   * @param restarting whether it has ended, but the leader still restarts instances for it
    */
   public record Findings(
       Optional<String> waitingFor,
@@ -185,10 +189,31 @@ public record Rollout(
       Names unread,
       Names withoutEvidence,
       Names stillRunning,
-      Names restartCandidates) {
+      Names restartCandidates,
+      Names awaitingRestart,
+      boolean restarting) {
     /** Those of a draft, and all that a store of an earlier release returns. */
     public static final Findings NONE =
         new Findings(Optional.empty(), List.of(), Names.NONE, Names.NONE, Names.NONE);
+
+    /** Creates one without restarts after its end. */
+    public Findings(
+        Optional<String> waitingFor,
+        List<Evidence> evidence,
+        Names unread,
+        Names withoutEvidence,
+        Names stillRunning,
+        Names restartCandidates) {
+      this(
+          waitingFor,
+          evidence,
+          unread,
+          withoutEvidence,
+          stillRunning,
+          restartCandidates,
+          Names.NONE,
+          false);
+    }
 
     /** Creates one without candidates for a restart. */
     public Findings(

@@ -4,6 +4,7 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Plan.Options;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -133,16 +134,36 @@ public interface Rollouts {
   /** Writes the changes now, skipping the remaining stages. */
   Rollout promote(String name);
 
-  /** Returns the chosen instances to the stored values. */
+  /** Returns the chosen instances to the stored values, or stops restarts that have no stages. */
   Rollout abort(String name, String reason);
 
   /**
-   * Creates a draft that undoes a completed rollout, and publishes it unless it needs approval.
+   * Creates a draft that undoes a completed rollout, and publishes it unless it needs approval. If
+   * the rollout had restarts, the leader then restarts the instances again.
    *
    * @param force whether to overwrite keys that have changed since
    * @return the new draft or rollout
    */
   Rollout revert(String name, boolean force);
+
+  /** Like {@link #revert}, but restarts no instance. */
+  default Rollout revertWithoutRestarts(String name, boolean force) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, "this implementation restarts no instances");
+  }
+
+  /**
+   * Has the leader restart the instances that wait for a restart, one at a time.
+   *
+   * @param layer selects the instances that read it, such as {@code config/shop,prod/}
+   * @param startTimeout how long an instance may take to come back; zero for five minutes
+   * @param allowDowntime whether the last ready instance may be restarted too
+   * @return the rollout that shows the progress; empty if no instance waits
+   */
+  default Optional<Rollout> restart(String layer, Duration startTimeout, boolean allowDowntime) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, "this implementation restarts no instances");
+  }
 
   /** Returns the new values of the draft with this ID. */
   Overlay overlay(String draftId);

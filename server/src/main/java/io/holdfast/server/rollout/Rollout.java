@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *     if another record had that name
  * @param run without stages for a draft, and for one that was published at once
  * @param updatedMillis when it was stored, by the clock of the member that did; only for display
- * @param reason why it was rolled back, or who promoted it early
+ * @param reason why it was rolled back, who promoted it early, or why its restarts have stopped
  * @param findings stored when it ends
  */
 public record Rollout(
@@ -122,8 +122,14 @@ public record Rollout(
   public boolean isRestarting() {
     Turn.Phase phase = run.turn().phase();
     return run.isAutomatic()
+        && state != State.DRAFT
         && phase != Turn.Phase.ENDED
-        && (state != State.COMPLETED || phase != Turn.Phase.IDLE);
+        && (state != State.COMPLETED || phase != Turn.Phase.IDLE || run.restartsAfterWrite());
+  }
+
+  /** Whether it changes no key, and only restarts instances. */
+  public boolean isRestartOnly() {
+    return draft.keys() == 0;
   }
 
   public boolean hasEnded() {

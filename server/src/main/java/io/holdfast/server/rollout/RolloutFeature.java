@@ -91,6 +91,7 @@ public final class RolloutFeature implements GrpcFeature {
         Rpc.forUsers("rollout/promote", RolloutsGrpc.getPromoteMethod()),
         Rpc.forUsers("rollout/abort", RolloutsGrpc.getAbortMethod()),
         Rpc.forUsers("rollout/revert", RolloutsGrpc.getRevertMethod()),
+        Rpc.forUsers("rollout/restart", RolloutsGrpc.getRestartMethod()),
         Rpc.forUsers("rollout/get", RolloutsGrpc.getGetMethod(), Trait.READ_ONLY),
         Rpc.forUsers("rollout/list", RolloutsGrpc.getListMethod(), Trait.READ_ONLY),
         Rpc.forUsers("rollout/diff", RolloutsGrpc.getDiffMethod(), Trait.READ_ONLY),

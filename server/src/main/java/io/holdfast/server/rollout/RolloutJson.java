@@ -44,6 +44,9 @@ public final class RolloutJson {
   /** For a run whose instances the leader restarts. */
   private static final int FORMAT_WITH_EXITS = 3;
 
+  /** For what a member below feature level 10 would misread, such as restarts without stages. */
+  private static final int FORMAT_OF_LEVEL_10 = 4;
+
   private static final int REPORT_BYTES_MAX = 256 << 10;
   private static final int ENTRIES_MAX = 64;
   private static final int TEXT_CHARS_MAX = 500;
@@ -71,9 +74,17 @@ public final class RolloutJson {
   private RolloutJson() {}
 
   public static byte[] write(Rollout rollout, long decidedRevision) {
-    boolean plain = rollout.run().options().equals(Run.Options.NONE);
-    int format = rollout.run().isAutomatic() ? FORMAT_WITH_EXITS : FORMAT_WITH_OPTIONS;
-    return bytes(new Versioned(plain ? FORMAT : format, rollout, decidedRevision));
+    return bytes(new Versioned(formatOf(rollout), rollout, decidedRevision));
+  }
+
+  private static int formatOf(Rollout rollout) {
+    Run run = rollout.run();
+    if (run.restartsAfterWrite() || run.isQueued()) {
+      return FORMAT_OF_LEVEL_10;
+    } else if (run.options().equals(Run.Options.NONE)) {
+      return FORMAT;
+    }
+    return run.isAutomatic() ? FORMAT_WITH_EXITS : FORMAT_WITH_OPTIONS;
   }
 
   /** The report of an instance that has joined, until it writes its own. */
@@ -136,7 +147,7 @@ public final class RolloutJson {
       Versioned stored = JSON.treeToValue(tree, Versioned.class);
       return stored != null
               && stored.format() >= FORMAT
-              && stored.format() <= FORMAT_WITH_EXITS
+              && stored.format() <= FORMAT_OF_LEVEL_10
               && isUsable(stored.rollout())
           ? Optional.of(pausedIfRestored(stored, restoredRevision))
           : unreadable(Key.of(pair.key()));

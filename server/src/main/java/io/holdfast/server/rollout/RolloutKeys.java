@@ -21,6 +21,11 @@ public final class RolloutKeys {
   /** By target: the name of one of its rollouts in progress. Each start and end rewrites it. */
   public static final String ACTIVE = PREFIX + "active/";
 
+  /**
+   * Has no value. Each run that leaves the queue of restarts rewrites it, so no two leave at once.
+   */
+  public static final Key DEQUEUED = Key.of(PREFIX + "dequeued");
+
   /** By prefix: the approver's role. */
   public static final String APPROVAL = PREFIX + "approval/";
 
@@ -104,6 +109,11 @@ public final class RolloutKeys {
   /** Followed by the ID of each instance that has started with the changes, in any run. */
   public static String startedWith(String draftId) {
     return DATA + draftId + "/started/";
+  }
+
+  /** Followed by the ID of each instance that needed a restart when the rollout completed. */
+  public static String awaitingRestart(String draftId) {
+    return DATA + draftId + "/awaiting/";
   }
 
   /** What the parts of all of a user's uploads start with. */

@@ -243,7 +243,23 @@ public record RolloutReader(StoreView view) {
 
   /** The IDs of the instances that have started with a draft's changes. */
   public Set<String> startedWith(Draft draft) {
-    String prefix = RolloutKeys.startedWith(draft.id());
+    return namesUnder(RolloutKeys.startedWith(draft.id()));
+  }
+
+  /** The IDs of the instances that a rollout has left with other values than the stored ones. */
+  public Set<String> outdatedBy(String draftId, Rollout.State state) {
+    return switch (state) {
+      case COMPLETED -> namesUnder(RolloutKeys.awaitingRestart(draftId));
+      case ROLLED_BACK -> namesUnder(RolloutKeys.startedWith(draftId));
+      case DRAFT, ACTIVE -> Set.of();
+    };
+  }
+
+  public Set<String> outdatedBy(Rollout rollout) {
+    return outdatedBy(rollout.draft().id(), rollout.state());
+  }
+
+  private Set<String> namesUnder(String prefix) {
     return keys(KeyRange.prefix(prefix)).stream()
         .map(pair -> text(pair.key()).substring(prefix.length()))
         .collect(Collectors.toSet());

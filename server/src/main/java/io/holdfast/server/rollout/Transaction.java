@@ -131,6 +131,13 @@ public final class Transaction {
     return Key.of(RolloutKeys.startedWith(rollout.draft().id()) + instance.id());
   }
 
+  /** Notes the instances that get the stored values only when they restart. */
+  public Transaction awaitRestart(Draft draft, List<Instance> instances) {
+    String prefix = RolloutKeys.awaitingRestart(draft.id());
+    instances.forEach(one -> put(Key.of(prefix + one.id()), new byte[0]));
+    return this;
+  }
+
   public Transaction request(List<RestartRequest> written, List<RestartRequest> deleted) {
     written.forEach(one -> put(Key.of(one.key()), utf8(one.value())));
     deleted.forEach(one -> deleteIfPresent(Key.of(one.key())));

@@ -11,8 +11,10 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.EffectModel;
+import io.holdfast.server.member.usecase.OutdatedInstances;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.schema.api.SchemasGrpcService;
+import io.holdfast.server.schema.instance.ReportedOutdated;
 import io.holdfast.server.schema.usecase.Plans;
 import io.holdfast.server.schema.usecase.ProfileCheck;
 import io.holdfast.server.schema.usecase.SchemaCheck;
@@ -56,6 +58,7 @@ public final class SchemaFeature implements GrpcFeature {
     context.add(PlanService.class, new Plans(member, cache));
     context.add(SecretService.class, new StoredSecrets(member, cache));
     context.add(EffectModel.class, new StoredEffects(member, cache));
+    context.add(OutdatedInstances.class, new ReportedOutdated(member));
     context.add(ApplicationDeletion.Part.class, new SchemaDeletion(context.useCases().keyValues()));
     SchemasGrpcService service = new SchemasGrpcService(schemas);
     context.add(BindableService.class, service);

@@ -155,6 +155,10 @@ class EveryChangeIsAuditedTest {
       running(path.endsWith("resume"));
       return token -> doors.byAddress("POST", path, "", token);
     }
+    if (path.endsWith("/restarts")) {
+      String request = "{\"allowDowntime\":true,\"layer\":\"" + layerThatWaits("rest") + "\"}";
+      return token -> doors.byAddress("POST", path, request, token);
+    }
     return path.endsWith("/batch")
         ? token ->
             doors.byAddress(
@@ -178,12 +182,28 @@ class EveryChangeIsAuditedTest {
       case "Maintenance/Downgrade" -> "{'action':'ENABLE','version':'3.5'}";
       case "Rollouts/Pause", "Rollouts/Resume", "Rollouts/Promote", "Rollouts/Abort" ->
           running(name.endsWith("Resume"));
+      case "Rollouts/Restart" -> "{'allow_downtime':true,'layer':'" + layerThatWaits("rpc") + "'}";
       case "Rollouts/Join" -> samples.joining();
       default -> {
         List<SampleRequests.Sample> all = samples.of(method);
         yield all.get(all.size() - 1).requests().call().get(0);
       }
     };
+  }
+
+  /** Returns the layer of a new application, whose instance waits for a restart. */
+  private String layerThatWaits(String application) throws Exception {
+    String layer = "waiting/" + application + "/";
+    String report =
+        "{'format':1,'id':'1','revision':1,'restart':{},'restartRequired':['a'],'prefixes':['%s']}"
+            .formatted(layer);
+    asRoot(
+        "kv/put",
+        "{'key':'%s','value':'%s'}"
+            .formatted(
+                SampleRequests.base64("holdfast/instances/" + application + "/1"),
+                SampleRequests.base64(report.replace('\'', '"'))));
+    return layer;
   }
 
   private String running(boolean paused) throws Exception {

@@ -315,6 +315,7 @@ final class SampleRequests {
     add(service + "/StartWithOptions", "", () -> List.of("{\"start\":" + draftOfRoot() + "}"));
     add(service, "{\"application\":\"own\",\"id\":\"1\",\"lease\":1}", "Join");
     add(service + "/Revert", "", () -> List.of(startedByRoot("")));
+    add(service, "{\"layer\":\"own/\"}", "Restart");
     add(service, "{\"target\":\"own/\"}", "List");
     add(service, "{\"draft_id\":\"1\"}", "Overlay");
     add(service, "{\"prefix\":\"none/\"}", "SetApprovalRule", "DeleteApprovalRule");
@@ -382,6 +383,7 @@ final class SampleRequests {
         .forEach(address -> bodies.put(address, ""));
     List.of("approve", "start", "pause", "resume", "promote", "abort", "revert")
         .forEach(action -> bodies.put("POST rollouts/draft/" + action, ""));
+    bodies.put("POST restarts", "{\"layer\":\"own/\"}");
     bodies.put("GET rollouts/draft/plan", "");
     bodies.put("POST rollouts/draft/reject", "{\"message\":\"no\"}");
     bodies.put("POST alerts?application=own&prefix=", "{\"alerts\":[{\"status\":\"firing\"}]}");

@@ -2,12 +2,14 @@ package io.holdfast.server.rollout;
 
 import static io.holdfast.server.rollout.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.Draft;
+import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
+import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.RestartRequest;
 import io.holdfast.server.schema.SchemaStore;
 import java.nio.file.Path;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a member adds to the simulated machine: its keys, and the exclusion of other rollouts. */
+/** What a member adds to the simulated machine: its keys, and the queue of other rollouts. */
 @Tag("unit")
 @Timeout(240)
 class AutomaticRestartsTest {
@@ -51,50 +53,87 @@ class AutomaticRestartsTest {
     reports.announce("b");
     assertRefused("--allow-downtime", () -> rollouts.startAndRestart("more", PLAN, false));
     rollouts.startAndRestart("more", PLAN, true);
-    reports.await("more", false, any -> answerChecks().equals(List.of("a")));
-    assertEquals(1, requests().size());
+    reports.await("more", false, any -> reports.answerChecks().equals(List.of("a")));
+    assertEquals(1, reports.restartRequests().size());
   }
 
   @Test
-  void anAbortedRolloutExcludesOthersUntilItsReplacementIsReady() {
-    reports.offerExit("b");
+  void anotherRolloutWaitsUntilTheReplacementOfAnAbortedOneIsReady() {
     rollouts.create(Teams.draft("shared", "config/application/workers", "4"));
-    rollouts.startAndRestart("more", PLAN, false);
-    reports.await("more", false, any -> answerChecks().equals(List.of("a")));
-    store.connection().delete(reports.keyOf("a"));
-    rollouts.abort("more", "");
-
-    assertEquals(
-        Optional.of("a ready replacement of pod-a"),
-        rollouts.get("more").orElseThrow().findings().waitingFor());
-    assertRefused("the same instances", () -> rollouts.startAndRestart("shared", PLAN, true));
-    assertRefused("the same instances", () -> rollouts.start("shared", PLAN));
-    assertRefused("still restarting", () -> rollouts.startAndRestart("more", PLAN, true));
+    abortWhileReplacing();
+    assertEquals(Optional.of("a ready replacement of pod-a"), waitingFor("more"));
     assertRefused("still restarting", () -> rollouts.delete("more"));
 
+    assertEquals(Rollout.State.RUNNING, rollouts.startAndRestart("shared", PLAN, true).state());
+    assertEquals(
+        Optional.of("a rollout of another layer to finish its restarts"), waitingFor("shared"));
+    assertEquals(0, rollouts.get("shared").orElseThrow().findings().restartCandidates().count());
+
+    reports.offerExit("c");
+    awaitExitFor("shared");
+    assertEquals(Optional.empty(), waitingFor("more"));
+  }
+
+  @Test
+  void anAbortedRolloutStartsAgainAfterItsOwnRestarts() {
+    abortWhileReplacing();
+    rollouts.startAndRestart("more", PLAN, true);
+    assertWaitsForRemainingRestarts();
+  }
+
+  @Test
+  void anAbortedRolloutIsReplacedAndStartsAfterItsOwnRestarts() {
+    abortWhileReplacing();
+    rollouts.create(
+        new Draft(
+            "more", "config/shop/", "", List.of(KeyChange.put("config/shop/workers", "6")), true));
+    rollouts.startAndRestart("more", PLAN, true);
+    assertWaitsForRemainingRestarts();
+  }
+
+  @Test
+  void aRolloutWhoseInstancesAUserRestartsWaitsToo() {
+    rollouts.create(Teams.draft("other", "config/shop/threads", "4"));
+    abortWhileReplacing();
+    rollouts.start("other", PLAN);
+    assertEquals(Optional.of("more to finish its restarts"), waitingFor("other"));
     reports.offerExit("c");
     reports.await(
-        "more", false, now -> answerChecks().isEmpty() && now.findings().waitingFor().isEmpty());
-    assertEquals(List.of(), requests());
-    rollouts.start("shared", PLAN);
-    assertRefused("the same instances", () -> rollouts.startAndRestart("more", PLAN, false));
+        "other",
+        false,
+        now -> reports.answerChecks().isEmpty() && now.findings().restartCandidates().count() == 2);
   }
 
-  /** Returns the instances that are asked to exit. */
-  private List<String> answerChecks() {
-    List<RestartRequest> all = requests();
-    for (RestartRequest request : all) {
-      assertEquals(Optional.empty(), Assignment.parse(request.key(), request.value()));
-      if (!request.isExit()) {
-        reports.answerCheck(request);
-      }
-    }
-    return all.stream().filter(RestartRequest::isExit).map(RestartRequest::instance).toList();
+  private void abortWhileReplacing() {
+    reports.offerExit("b");
+    rollouts.startAndRestart("more", PLAN, false);
+    reports.await("more", false, any -> reports.answerChecks().equals(List.of("a")));
+    store.connection().delete(reports.keyOf("a"));
+    assertTrue(rollouts.abort("more", "").findings().restarting());
   }
 
-  private List<RestartRequest> requests() {
-    return store.connection().range(KeyRange.prefix(Assignment.PREFIX)).keyValues().stream()
-        .flatMap(pair -> RestartRequest.parse(pair.key().asUtf8(), pair.value().asUtf8()).stream())
-        .toList();
+  private void assertWaitsForRemainingRestarts() {
+    String rest =
+        rollouts.list("config/shop/").stream()
+            .filter(one -> one.draft().keys() == 0)
+            .findFirst()
+            .orElseThrow()
+            .name();
+    assertEquals(Optional.of("a ready replacement of pod-a"), waitingFor(rest));
+    assertEquals(Optional.of(rest + " to finish its restarts"), waitingFor("more"));
+    reports.offerExit("c");
+    awaitExitFor("more");
+    assertEquals(Optional.empty(), waitingFor(rest));
+  }
+
+  private void awaitExitFor(String name) {
+    reports.await(name, false, any -> reports.answerChecks().equals(List.of("b")));
+    assertEquals(
+        List.of(name),
+        reports.restartRequests().stream().map(RestartRequest::name).distinct().toList());
+  }
+
+  private Optional<String> waitingFor(String name) {
+    return rollouts.get(name).orElseThrow().findings().waitingFor();
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Connection;
@@ -11,6 +12,7 @@ import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.RestartRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
@@ -26,6 +28,11 @@ public record Reports(Connection store, String application) {
   /** An instance with holdfast.config.restart=exit that has not been asked anything. */
   public void offerExit(String id) {
     write(id, "'restart':{},", "");
+  }
+
+  /** The same, with the revision that it has applied, and further fields that end with a comma. */
+  public void offerExit(String id, long revision, String fields) {
+    write(id, "'restart':{},'revision':" + revision + "," + fields, "");
   }
 
   /** Answers that it is ready, with its ID as the consent. */
@@ -77,6 +84,25 @@ public record Reports(Connection store, String application) {
     return store.range(RangeRequest.of(range)).keyValues().stream()
         .map(pair -> Assignment.parse(pair.key().asUtf8(), pair.value().asUtf8()).orElseThrow())
         .toList();
+  }
+
+  public List<RestartRequest> restartRequests() {
+    return store.range(KeyRange.prefix(Assignment.PREFIX)).keyValues().stream()
+        .flatMap(pair -> RestartRequest.parse(pair.key().asUtf8(), pair.value().asUtf8()).stream())
+        .toList();
+  }
+
+  /** Answers the readiness checks, and returns the instances that are asked to exit. */
+  public List<String> answerChecks() {
+    List<RestartRequest> all = restartRequests();
+    for (RestartRequest request : all) {
+      assertEquals(Optional.empty(), Assignment.parse(request.key(), request.value()));
+      if (!request.isExit()
+          && !store.range(KeyRange.single(keyOf(request.instance()))).keyValues().isEmpty()) {
+        answerCheck(request);
+      }
+    }
+    return all.stream().filter(RestartRequest::isExit).map(RestartRequest::instance).toList();
   }
 
   /** Waits for a state, while the chosen instances report that they are ready, or stay silent. */

@@ -100,6 +100,18 @@ class RolloutJsonTest {
   }
 
   @Test
+  void restartsWithoutStagesHaveFormatFourAndDoNotSurviveAMirror() {
+    Run run = Run.of("1", List.of(), 1, new Run.Options(true, false, 1, Run.Exits.ANY));
+    Rollout draft = read(EARLIER).at(run, 1).ended(Rollout.State.DRAFT, "", 1);
+    assertFalse(draft.isRestarting());
+    Rollout rollout = draft.ended(Rollout.State.COMPLETED, "", 1);
+    byte[] record = RolloutJson.write(rollout, 1);
+    assertTrue(new String(record, UTF_8).startsWith("{\"format\":4,"));
+    assertTrue(read(new String(record, UTF_8)).isRestarting());
+    assertFalse(read(new String(RolloutJson.notStarted(record), UTF_8)).isRestarting());
+  }
+
+  @Test
   void aRunWithOptionsHasFormatTwo() {
     Run run = Run.of("1", List.of(new Stage("50%", 0)), 1, new Run.Options(true, true, 1)).begun(4);
     Rollout rollout = read(EARLIER).at(run, 1);

@@ -26,6 +26,8 @@ public enum Feature {
   STARTS(FeatureLevel.RESERVE, "the last good start"),
   /** A leader below the level would neither find nor release the instances of such a rollout. */
   WIDE_ROLLOUTS(FeatureLevel.PRECONDITIONS, "stages for a draft of several applications"),
+  /** A member below the level cannot read the records of such restarts. */
+  QUEUED_RESTARTS(FeatureLevel.PRECONDITIONS, "restarts without stages"),
   /** A member below the level cannot read the record of such a rollout. */
   RESTARTS(FeatureLevel.RESTARTS, "automatic restarts");
 

@@ -45,13 +45,35 @@ final class RolloutAnswers {
                       .map(rejected -> ", " + rejected)
                       .orElse(rollout.draft().needsApproval() ? ", needs approval" : "");
           case RUNNING, PAUSED -> stage(rollout, rollout.run().orElseThrow());
-          case COMPLETED -> "completed" + reason;
+          case COMPLETED -> completion(rollout) + reason;
           case ROLLED_BACK ->
               "rolled back"
                   + reason
+                  + (rollout.findings().restarting() ? "; restarting instances" : "")
                   + rejection(rollout).map(rejected -> "; " + rejected).orElse("");
         };
     return TerminalText.line(rollout.name() + ": " + text);
+  }
+
+  private static String completion(Rollout rollout) {
+    if (rollout.findings().restarting()) {
+      return (rollout.draft().keys() == 0 ? "" : "published, ") + "restarting instances";
+    }
+    int waiting = rollout.findings().awaitingRestart().count();
+    return waiting == 0
+        ? "completed"
+        : "completed, but %s for a restart"
+            .formatted(waiting == 1 ? "1 instance waits" : waiting + " instances wait");
+  }
+
+  /** A completed rollout is not in effect until its instances have restarted. */
+  private static String listedState(Rollout rollout) {
+    if (rollout.state() == Rollout.State.COMPLETED && rollout.findings().restarting()) {
+      return "restarting";
+    }
+    return rollout.findings().awaitingRestart().count() > 0
+        ? "restart-required"
+        : word(rollout.state());
   }
 
   private static Optional<String> rejection(Rollout rollout) {
@@ -155,7 +177,7 @@ final class RolloutAnswers {
                         List.of(
                             uses.get(one.name()) > 1 ? qualifiedName(one) : one.name(),
                             TerminalText.line(one.draft().target()),
-                            word(one.state()),
+                            listedState(one),
                             Integer.toString(one.draft().keys()),
                             TerminalText.line(one.draft().author().orElse("")),
                             TerminalText.line(

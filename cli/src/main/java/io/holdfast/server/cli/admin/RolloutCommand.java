@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rollout",
     mixinStandardHelpOptions = true,
+    subcommands = RestartCommand.class,
     description = "Publish a draft in stages, with automatic rollback.",
     footer = {
       "",
@@ -106,7 +107,7 @@ public final class RolloutCommand extends Group {
           }
           Rollout started = trial.start(all, name, plan);
           if (stages == null) {
-            RestartAdvice.afterRollout(all, withId(started)).ifPresent(store::complain);
+            return published(store, all, started, wait);
           }
           if (wait) {
             return await(store, all, started);
@@ -114,6 +115,25 @@ public final class RolloutCommand extends Group {
           show(store, plan.restart() ? all.get(withId(started)).orElse(started) : started);
           return 0;
         });
+  }
+
+  /** Shows a rollout without stages. With {@code wait}, follows its restarts. */
+  static int published(StoreOptions store, Rollouts all, Rollout done, boolean wait) {
+    if (!restartsWithoutStages(done)) {
+      RestartAdvice.afterRollout(all, done).ifPresent(store::complain);
+      show(store, done);
+      return 0;
+    }
+    Rollout current = all.get(withId(done)).orElse(done);
+    if (wait) {
+      return await(store, all, current);
+    }
+    show(store, current);
+    return 0;
+  }
+
+  private static boolean restartsWithoutStages(Rollout rollout) {
+    return rollout.run().filter(run -> run.restart() && run.stages().isEmpty()).isPresent();
   }
 
   /** The summary, and on standard error what it does not say. */
@@ -188,6 +208,10 @@ public final class RolloutCommand extends Group {
           "See holdfast rollout list.");
     }
     show(store, rollout);
+    if (restartsWithoutStages(rollout)) {
+      boolean stopped = rollout.run().flatMap(Rollout.Run::reason).isPresent();
+      return stopped || rollout.findings().awaitingRestart().count() > 0 ? ExitCodes.FAILED : 0;
+    }
     return rollout.state() == Rollout.State.COMPLETED ? 0 : ExitCodes.ROLLED_BACK;
   }
 
@@ -276,7 +300,8 @@ public final class RolloutCommand extends Group {
 
   @Command(
       name = "abort",
-      description = "Return the chosen instances to the stored values.",
+      description =
+          "Return the chosen instances to the stored values, or stop the restarts of a revert or restart.",
       footer = {"", "Examples:", "  holdfast rollout abort bigger-pool --reason 'errors rose'"})
   int abort(
       @Mixin StoreOptions store,
@@ -295,7 +320,8 @@ public final class RolloutCommand extends Group {
         all -> {
           Rollout ended = all.abort(name, reason);
           store.print(RolloutAnswers.brief(ended));
-          if (ended.run().filter(Rollout.Run::restart).isPresent()) {
+          if (ended.run().filter(Rollout.Run::restart).isPresent()
+              && !restartsWithoutStages(ended)) {
             store.explain(
                 "Instances that started with the change keep what they read at startup until they restart;"
                     + " holdfast rollout status names them.\n");
@@ -311,9 +337,11 @@ public final class RolloutCommand extends Group {
         "",
         "Examples:",
         "  holdfast rollout revert bigger-pool",
+        "  holdfast rollout revert more-workers --wait",
         "",
         "This creates the draft revert-NAME and publishes it at once. If that needs approval, the"
-            + " draft remains, and the exit code is 5."
+            + " draft remains, and the exit code is 5. If the rollout had --restart, the instances"
+            + " with holdfast.config.restart=exit then restart again, one at a time."
       })
   int revert(
       @Mixin StoreOptions store,
@@ -323,14 +351,20 @@ public final class RolloutCommand extends Group {
               names = "--force",
               description =
                   "Overwrite keys that have changed since, and accept that another of several keys that set a property may win.")
-          boolean force) {
-    return ask(
+          boolean force,
+      @Option(
+              names = "--no-restart",
+              description = "Leave the instances running, even if the rollout had --restart.")
+          boolean noRestart,
+      @Option(names = "--wait", description = RestartCommand.WAIT) boolean wait) {
+    return use(
         store,
         override,
         "revert",
         name,
         all -> {
-          Rollout undo = all.revert(name, force);
+          Rollout undo =
+              noRestart ? all.revertWithoutRestarts(name, force) : all.revert(name, force);
           if (undo.state() == Rollout.State.DRAFT) {
             throw new CommandFailure(
                 ExitCodes.REFUSED,
@@ -338,8 +372,7 @@ public final class RolloutCommand extends Group {
                 "Have someone else run holdfast draft approve, then run holdfast rollout start;"
                     + " or use --emergency.");
           }
-          RestartAdvice.afterRollout(all, withId(undo)).ifPresent(store::complain);
-          return RolloutAnswers.brief(undo);
+          return published(store, all, undo, wait);
         });
   }
 
@@ -364,18 +397,9 @@ public final class RolloutCommand extends Group {
 
   static int ask(
       StoreOptions store, String verb, String name, Function<Rollouts, CommandOutput> work) {
-    return ask(store, new OverrideOption(), verb, name, work);
-  }
-
-  private static int ask(
-      StoreOptions store,
-      OverrideOption override,
-      String verb,
-      String name,
-      Function<Rollouts, CommandOutput> work) {
     return use(
         store,
-        override,
+        new OverrideOption(),
         verb,
         name,
         all -> {

@@ -4,6 +4,7 @@ import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.plan.RestartAdvice;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -15,9 +16,11 @@ final class RolloutFindings {
 
   private RolloutFindings() {}
 
-  /** After a rollback, the leader may still restart instances. */
+  /** After a rollback or revert, the leader may still restart instances. */
   static boolean isUnfinished(Rollout rollout) {
-    return rollout.state().isActive() || rollout.findings().waitingFor().isPresent();
+    return rollout.state().isActive()
+        || rollout.findings().restarting()
+        || rollout.findings().waitingFor().isPresent();
   }
 
   /** Empty without evidence. */
@@ -87,7 +90,11 @@ final class RolloutFindings {
             !rollout.state().isActive() && isUnfinished(rollout)
                 ? "Instances that still run with what they read from the draft at startup"
                 : "Restart these instances, which still run with what they read from the draft at startup",
-            found.stillRunning());
+            found.stillRunning())
+        + remark("Instances that wait for a restart", found.awaitingRestart())
+        + (found.awaitingRestart().count() == 0 || found.restarting()
+            ? ""
+            : line("Restart them yourself, or with " + RestartAdvice.command(rollout) + "."));
   }
 
   private static String remark(String label, Rollout.Names some) {
@@ -114,6 +121,10 @@ final class RolloutFindings {
     addTo(json, "unread", found.unread());
     addTo(json, "without_evidence", found.withoutEvidence());
     addTo(json, "still_running", found.stillRunning());
+    addTo(json, "awaiting_restart", found.awaitingRestart());
+    if (found.restarting()) {
+      json.put("restarting", true);
+    }
   }
 
   private static void addTo(Map<String, Object> json, String field, Rollout.Names some) {

@@ -7,8 +7,11 @@ import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.text.ShortList;
 import io.holdfast.server.cli.TerminalText;
 import java.util.List;
@@ -35,6 +38,7 @@ public final class RestartAdvice {
       return Optional.empty();
     }
     return afterWrite(
+        Layer.of(key).orElseThrow().prefix(),
         () -> {
           KeyChange reverse =
               store
@@ -49,18 +53,34 @@ public final class RestartAdvice {
   }
 
   /** Returns the advice for a draft that was published at once. */
-  public static Optional<String> afterRollout(Rollouts all, String name) {
-    return afterWrite(() -> all.plan(name, Plan.Options.DEFAULT));
+  public static Optional<String> afterRollout(Rollouts all, Rollout done) {
+    return afterWrite(
+        layerOf(done), () -> all.plan(done.name() + "@" + done.draft().id(), Plan.Options.DEFAULT));
   }
 
-  private static Optional<String> afterWrite(Supplier<Plan> plan) {
+  /** Returns the command that restarts the waiting instances of a rollout. */
+  public static String command(Rollout done) {
+    return command(layerOf(done));
+  }
+
+  private static String command(String layer) {
+    ApplicationKeys owner = Reach.ownerOf(layer);
+    return TerminalText.line(
+        "holdfast rollout restart --application "
+            + owner.application()
+            + Reach.profileOf(layer).map(profile -> " --profile " + profile).orElse("")
+            + (owner.root().equals("config/") ? "" : " --prefix " + owner.root()));
+  }
+
+  private static String layerOf(Rollout done) {
+    List<String> layers = done.draft().layers();
+    return layers.size() == 1 ? layers.get(0) : done.draft().target();
+  }
+
+  private static Optional<String> afterWrite(String layer, Supplier<Plan> plan) {
     try {
       return finding(plan.get())
-          .map(
-              text ->
-                  text
-                      + "restart the instances to apply this change. Next time, create a draft and use holdfast rollout start"
-                      + OPTIONS);
+          .map(text -> text + "restart the instances to apply this change: " + command(layer));
     } catch (HoldfastException noPlan) {
       // The write has succeeded. etcd has no plans, and a writer need not have read permission.
       return Optional.empty();

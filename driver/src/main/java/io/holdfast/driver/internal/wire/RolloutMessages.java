@@ -104,7 +104,9 @@ public final class RolloutMessages {
         names(info.getUnread()),
         names(info.getWithoutEvidence()),
         names(info.getStillRunning()),
-        names(info.getRestartCandidates()));
+        names(info.getRestartCandidates()),
+        names(info.getAwaitingRestart()),
+        info.getRestarting());
   }
 
   private static Rollout.Names names(Names names) {

@@ -37,6 +37,10 @@ public final class ClusterLevels {
     return recorded().includes(wanted) || inUse().includes(wanted);
   }
 
+  public boolean allow(Feature feature) {
+    return supports(feature.level());
+  }
+
   /** Throws UPGRADE_ALL_MEMBERS, with the feature and the members that lack it. */
   public void require(Feature feature) {
     FeatureLevel wanted = feature.level();

@@ -88,7 +88,18 @@ public final class Requests {
   /** Reverts a rollout. */
   @Schema(additionalProperties = Schema.False.class)
   public record RevertOptions(
-      @Schema(description = "Overwrite keys that have changed since the rollout.") boolean force) {}
+      @Schema(description = "Overwrite keys that have changed since the rollout.") boolean force,
+      @Schema(description = "Do not restart the instances, even if the rollout has restarted them.")
+          boolean noRestart) {}
+
+  /** Restarts the instances that wait for a restart. */
+  @Schema(requiredProperties = "layer", additionalProperties = Schema.False.class)
+  public record RestartOptions(
+      @Schema(description = "Selects the instances that read it, such as config/shop,prod/.")
+          String layer,
+      @Schema(description = "The last ready instance may be restarted too.") boolean allowDowntime,
+      @Schema(description = "How long an instance may take to come back. The default is 300.")
+          double startTimeoutSeconds) {}
 
   /** No body is an empty object. The content type is ignored: curl sends that of a form. */
   static <T> T read(byte[] body, Class<T> type) {

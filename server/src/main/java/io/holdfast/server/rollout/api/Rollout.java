@@ -48,7 +48,10 @@ public record Rollout(
     String startedBy,
     @Schema(format = "date-time") String startedAt,
     @Schema(format = "date-time") String endedAt,
-    @Schema(description = "Why it was rolled back, or who promoted it early.") String reason,
+    @Schema(
+            description =
+                "Why it was rolled back, who promoted it early, or why its restarts have stopped.")
+        String reason,
     @Schema(description = "Only after a get: up to 1,000 instances, the chosen ones first.")
         List<Instance> instances,
     Integer instanceCount,
@@ -72,7 +75,15 @@ public record Rollout(
     @Schema(
             description =
                 "Only after a get: the instances that started with the change and still run, although it was rolled back.")
-        Names stillRunning) {
+        Names stillRunning,
+    @Schema(
+            description =
+                "Once it has completed: the instances of its layers that get the stored values only when they restart. After a get, and for the latest of each environment in the listing of a target.")
+        Names awaitingRestart,
+    @Schema(
+            description =
+                "Present if it has ended, but the leader still restarts instances for it.")
+        Boolean restarting) {
 
   /** The chosen instances that report one state for a changed property. */
   @Schema(name = "RolloutEvidence")
@@ -167,7 +178,9 @@ public record Rollout(
         whole ? info.getEvidenceList().stream().map(Rollout::evidence).toList() : null,
         names(info.getUnread()),
         names(info.getWithoutEvidence()),
-        names(info.getStillRunning()));
+        names(info.getStillRunning()),
+        names(info.getAwaitingRestart()),
+        info.getRestarting() ? true : null);
   }
 
   private static Evidence evidence(PropertyEvidence one) {

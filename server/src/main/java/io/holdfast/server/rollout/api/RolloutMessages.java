@@ -71,6 +71,12 @@ final class RolloutMessages {
     return RolloutResponse.newBuilder().setHeader(header).setRollout(info(status)).build();
   }
 
+  static RolloutResponse ifAny(ResponseHeader header, Optional<Status> status) {
+    return status
+        .map(one -> response(header, one))
+        .orElseGet(() -> RolloutResponse.newBuilder().setHeader(header).build());
+  }
+
   static RolloutResponse withEvidence(ResponseHeader header, Status status) {
     RolloutInfo.Builder info = info(status);
     for (Findings.Finding one : status.rollout().findings().evidence()) {
@@ -138,7 +144,12 @@ final class RolloutMessages {
             .setWaitingFor(status.waitingFor());
     setIfAny(findings.unread(), info::setUnread);
     setIfAny(findings.withoutEvidence(), info::setWithoutEvidence);
-    setIfAny(status.stillRunning(), info::setStillRunning);
+    info.setRestarting(rollout.hasEnded() && rollout.isRestarting());
+    setIfAny(
+        status.stillRunning(),
+        rollout.state() == Rollout.State.COMPLETED
+            ? info::setAwaitingRestart
+            : info::setStillRunning);
     setIfAny(status.restartCandidates(), info::setRestartCandidates);
     if (draft.isRejected()) {
       info.getRejectionBuilder()

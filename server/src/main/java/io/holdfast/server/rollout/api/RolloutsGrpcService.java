@@ -23,6 +23,7 @@ import io.holdfast.api.holdfastpb.RolloutListResponse;
 import io.holdfast.api.holdfastpb.RolloutOptionsRequest;
 import io.holdfast.api.holdfastpb.RolloutRequest;
 import io.holdfast.api.holdfastpb.RolloutResponse;
+import io.holdfast.api.holdfastpb.RolloutRestartRequest;
 import io.holdfast.api.holdfastpb.RolloutRevertRequest;
 import io.holdfast.api.holdfastpb.RolloutStartRequest;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
@@ -209,17 +210,29 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
         () ->
             rollouts.abort(
                 requester(), request.getName(), request.getTarget(), request.getReason()),
-        (header, aborted) ->
-            aborted
-                .map(status -> RolloutMessages.response(header, status))
-                .orElseGet(() -> RolloutResponse.newBuilder().setHeader(header).build()));
+        RolloutMessages::ifAny);
+  }
+
+  @Override
+  public void restart(RolloutRestartRequest request, StreamObserver<RolloutResponse> observer) {
+    Answers.send(
+        observer,
+        () ->
+            rollouts.restart(
+                requester(),
+                request.getLayer(),
+                request.getStartTimeoutMillis(),
+                request.getAllowDowntime()),
+        RolloutMessages::ifAny);
   }
 
   @Override
   public void revert(RolloutRevertRequest request, StreamObserver<RolloutResponse> observer) {
     Answers.send(
         observer,
-        () -> rollouts.revert(requester(), request.getName(), request.getForce()),
+        () ->
+            rollouts.revert(
+                requester(), request.getName(), request.getForce(), !request.getNoRestart()),
         RolloutMessages::response);
   }
 

@@ -319,15 +319,20 @@ public class RolloutsResource {
   @Operation(
       operationId = "revertRollout",
       summary = "Undo a completed rollout",
-      description = "Returns a new draft, which is published at once unless it needs approval.")
+      description =
+          "Returns a new draft, which is published at once unless it needs approval. If the rollout had restarts, the leader then restarts the instances again.")
   @RequestBody(
       required = false,
       content = @Content(schema = @Schema(implementation = Requests.RevertOptions.class)))
   public CompletionStage<Rollout> revert(@PathParam("name") String name, byte[] body) {
-    boolean force = Requests.read(body, Requests.RevertOptions.class).force();
+    Requests.RevertOptions options = Requests.read(body, Requests.RevertOptions.class);
     return change(
         RolloutsGrpc.getRevertMethod(),
-        RolloutRevertRequest.newBuilder().setName(name).setForce(force).build());
+        RolloutRevertRequest.newBuilder()
+            .setName(name)
+            .setForce(options.force())
+            .setNoRestart(options.noRestart())
+            .build());
   }
 
   private <Q> CompletionStage<Rollout> change(

@@ -91,6 +91,7 @@ public final class Progression {
     boolean awaitsStart =
         now.restarts()
             && !run.paused()
+            && !run.isQueued()
             && run.phase() == Run.Phase.CHOOSING
             && now.startsMissing() > 0;
     return awaitsStart ? now.unchosen() : List.of();

@@ -29,8 +29,11 @@ public final class Restarts {
   /** What the restarts are for. */
   public enum Purpose {
     STAGES,
-    ROLLBACK,
-    /** The rollout has completed, so only a restart that has begun is awaited. */
+    /** Some instances run with other values than the stored ones, as after a rollback or revert. */
+    STORED_VALUES,
+    /**
+     * The rollout has completed or was told to stop, so only a restart that has begun is awaited.
+     */
     NONE
   }
 
@@ -38,15 +41,17 @@ public final class Restarts {
    * What the store has at one revision, besides the run, its reports and its assignments.
    *
    * @param name the rollout's name
-   * @param startedWith the IDs of the instances that have started with the changes
+   * @param outdated the IDs of the instances that need a restart to get the stored values
    * @param contested the IDs of those that another rollout with restarts reaches too
+   * @param ahead names the rollout for which a queued run waits
    */
   public record Inputs(
       String name,
       Purpose purpose,
       List<RestartRequest> requests,
-      Set<String> startedWith,
-      Set<String> contested) {}
+      Set<String> outdated,
+      Set<String> contested,
+      Optional<String> ahead) {}
 
   private final Run run;
   private final Turn turn;
@@ -56,7 +61,7 @@ public final class Restarts {
   private final Progression.Elapsed elapsed;
   private final List<Instance> group;
   private final RestartOrder<Instance> order;
-  private final Set<String> rolledBack;
+  private final Set<String> outdated;
   private final Map<String, RestartRequest> requests = new HashMap<>();
 
   /** Takes the arguments of {@link Progression#next}, and the further inputs. */
@@ -74,7 +79,7 @@ public final class Restarts {
     this.elapsed = elapsed;
     this.group = those(eligible, one -> one.group().equals(run.turn().group()));
     this.order = new RestartOrder<>(group, Instance::id, this::conditionOf);
-    this.rolledBack = inputs.purpose() == Purpose.ROLLBACK ? inputs.startedWith() : Set.of();
+    this.outdated = inputs.purpose() == Purpose.STORED_VALUES ? inputs.outdated() : Set.of();
     inputs.requests().forEach(one -> requests.put(one.instance(), one));
   }
 
@@ -96,7 +101,7 @@ public final class Restarts {
    * @param turnMillis for how long this leader has seen the turn's number and the purpose unchanged
    */
   public Step next(long turnMillis) {
-    if (isInStages()) {
+    if (isInStages() && !run.isQueued()) {
       Step step = Progression.next(run, eligible, assigned, elapsed);
       boolean urgent =
           step instanceof Step.RollBack
@@ -104,11 +109,12 @@ public final class Restarts {
       if (urgent || (turn.phase() == Turn.Phase.IDLE && !(step instanceof Step.Wait))) {
         return step;
       }
-    } else if (turn.restored()) {
+    } else if (turn.restored() && !isInStages()) {
       return fail("the store was restored");
     }
     boolean overdue = turnMillis - elapsed.graceMillis() >= timeoutMillis();
     return switch (turn.phase()) {
+      case QUEUED -> awaitTurn();
       case IDLE -> begin();
       case CHECKING -> check(overdue);
       case REPLACING -> awaitReplacement(overdue);
@@ -130,11 +136,20 @@ public final class Restarts {
         isInStages()
             ? those(Progression.restartCandidates(run, eligible, assigned), Restarts::canExit)
             : those(
-                eligible, one -> rolledBack.contains(one.id()) && (canExit(one) || one.starting()));
+                eligible, one -> outdated.contains(one.id()) && (canExit(one) || one.starting()));
     return all.stream()
         .filter(one -> !inputs.contested().contains(one.id()))
         .sorted(Comparator.comparing(Instance::name))
         .toList();
+  }
+
+  private Step awaitTurn() {
+    if (!isInStages() && wanted().isEmpty()) {
+      return new Step.EndRestarts("");
+    }
+    return inputs.ahead().isPresent() || (isInStages() && run.paused())
+        ? new Step.Wait()
+        : new Step.Dequeue(run.dequeued(Instance.countStaying(eligible)));
   }
 
   private Step begin() {
@@ -184,7 +199,7 @@ public final class Restarts {
 
   private Optional<Instance> changing() {
     return order
-        .awaitedStart(rolledBack)
+        .awaitedStart(outdated)
         .or(() -> group.stream().filter(Instance::stopping).findFirst());
   }
 
@@ -261,10 +276,10 @@ public final class Restarts {
     if (order.runs(exit.instance()) || group.stream().anyMatch(Instance::stopping)) {
       return new Step.Wait();
     }
-    // A replacement that the rolled-back values keep from becoming ready is restarted in this turn.
+    // A replacement that the former values keep from becoming ready is restarted in this turn.
     Optional<Instance> failed =
         added.stream()
-            .filter(one -> complete && rolledBack.contains(one.id()))
+            .filter(one -> complete && outdated.contains(one.id()))
             .filter(one -> answerOf(one).filter(answer -> !answer.ready()).isPresent())
             .findFirst();
     if (failed.isPresent() && added.stream().allMatch(one -> answerOf(one).isPresent())) {
@@ -272,7 +287,7 @@ public final class Restarts {
     }
     return replacement.isPresent()
         ? new Step.Wait()
-        : askIfDue(those(added, one -> !one.starting() || rolledBack.contains(one.id())));
+        : askIfDue(those(added, one -> !one.starting() || outdated.contains(one.id())));
   }
 
   /**
@@ -364,6 +379,9 @@ public final class Restarts {
   /** Like {@link Progression#waitingFor}, but never empty for a rollout that has ended. */
   public String waitingFor(boolean named) {
     String anonymous = "an instance";
+    if (run.isQueued() && !(isInStages() && run.paused())) {
+      return inputs.ahead().map(other -> other + " to finish its restarts").orElse("its turn");
+    }
     if (turn.phase() == Turn.Phase.REPLACING && !(isInStages() && run.paused())) {
       return describeReplacement(named ? turn.exit().name() : anonymous);
     }

@@ -163,9 +163,34 @@ public record Run(
     return options.exits() != Exits.NONE;
   }
 
+  /** Whether it writes its changes at once, and the instances that run then need a restart. */
+  public boolean restartsAfterWrite() {
+    return options.restart() && stages.isEmpty();
+  }
+
+  public boolean isQueued() {
+    return turn.phase() == Turn.Phase.QUEUED;
+  }
+
+  /** When its turn has come, and so many instances report. */
+  Run dequeued(int instances) {
+    Run next = with(turn.idle("", 0));
+    return stages.isEmpty()
+        ? next.at(0, phase, 0, 0, 0, new Places(0, instances, 0, 0, Long.MIN_VALUE))
+        : next.begun(instances);
+  }
+
+  /** The same restarts, for a record that has no changes. */
+  public Run withoutStages() {
+    return new Run(id, List.of(), 0, options, false, 0, Phase.CHOOSING, 0, 0, 0, places, turn);
+  }
+
   /** Gives a starting instance a place, and bakes again; empty if the stage has none for it. */
   public Optional<Run> joinedBy(Instance instance) {
-    return paused || chosen >= places.limit() || current().matching(List.of(instance)).isEmpty()
+    return paused
+            || isQueued()
+            || chosen >= places.limit()
+            || current().matching(List.of(instance)).isEmpty()
         ? Optional.empty()
         : Optional.of(at(stage, Phase.CHOOSING, check, 0, chosen + 1, places));
   }

@@ -20,6 +20,9 @@ public sealed interface Step {
   record Restart(Turn turn, List<RestartRequest> written, List<RestartRequest> deleted)
       implements Step {}
 
+  /** Stores a run whose turn has come, unless another one has taken the turn meanwhile. */
+  record Dequeue(Run run) implements Step {}
+
   /** Ends the restarts of a rollout that has ended; the failure is empty if all are done. */
   record EndRestarts(String failure) implements Step {}
 

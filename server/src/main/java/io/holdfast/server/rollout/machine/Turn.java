@@ -23,8 +23,10 @@ public record Turn(
   public static final Turn NONE =
       new Turn(Phase.IDLE, 0, 0, "", new Exit("", "", "", 0, 0, false), "", 0, false);
 
-  /** A turn goes through the first three, in this order. */
+  /** A turn goes from IDLE to CHECKING to REPLACING. */
   public enum Phase {
+    /** Other rollouts may still restart the same instances; see {@link RestartQueue}. */
+    QUEUED,
     IDLE,
     /** The instances of a group are asked whether they are ready. */
     CHECKING,
@@ -50,6 +52,10 @@ public record Turn(
 
   public Turn withRestored(boolean now) {
     return new Turn(phase, number, check, group, exit, replacement, futile, now);
+  }
+
+  public Turn queued() {
+    return entering(Phase.QUEUED, group, exit);
   }
 
   public Turn ended() {

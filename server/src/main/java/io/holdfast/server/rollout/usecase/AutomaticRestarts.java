@@ -11,6 +11,7 @@ import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.rollout.machine.RestartQueue;
 import io.holdfast.server.rollout.machine.Restarts;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Step;
@@ -41,36 +42,73 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
         : wanted.with(Run.Exits.NONE);
   }
 
-  /** Fails unless a rollout with restarts can start. The transaction then excludes a second one. */
-  void admit(Rollout started, List<Instance> eligible, Transaction transaction) {
+  /**
+   * Returns the run with which a rollout with restarts starts, which is queued while another one
+   * restarts the same instances. The transaction fails if another one takes the turn first.
+   *
+   * @param behindItself whether the restarts of its previous run are still going on
+   */
+  Run admit(
+      Rollout started, List<Instance> eligible, boolean behindItself, Transaction transaction) {
     Run run = started.run();
     if (run.isAutomatic()) {
       steps.commands().levels().require(Feature.RESTARTS);
     }
-    for (Rollout other : others(started)) {
-      boolean overlaps =
-          (other.target().equals(started.target()) && other.meets(started.draft().layers()))
-              || eligible.stream().anyMatch(reachedBy(other));
-      if (overlaps && (run.isAutomatic() || other.isRestarting())) {
-        throw new StoreException(
-            EtcdError.ROLLOUT_STATE,
-            (other.target().equals(started.target()) ? other.title() : "a rollout of another layer")
-                + " is restarting the same instances; wait until it has finished");
-      }
+    List<Rollout> rivals = rivals(started, eligible);
+    if (!rivals.isEmpty() && !hasQueue()) {
+      throw new StoreException(
+          EtcdError.ROLLOUT_STATE,
+          nameFor(started, rivals.get(0))
+              + " is restarting the same instances; wait until it has finished");
     }
+    transaction.unlessChanged(RolloutKeys.DEQUEUED);
     if (eligible.stream().anyMatch(Restarts::canExit)) {
-      transaction.unlessWrittenSince(
-          KeyRange.prefix(RolloutKeys.ACTIVE + started.place().root()), reader.revision());
+      unlessAnotherStarts(started, transaction);
     }
     List<Instance> alone = Restarts.alone(eligible);
     boolean needsOne =
         alone.size() == eligible.size()
             || run.stages().stream().anyMatch(stage -> stage.selector().equals("100%"));
     if (run.options().exits() == Run.Exits.EXCEPT_LAST_READY && !alone.isEmpty() && needsOne) {
-      throw new StoreException(
-          EtcdError.ROLLOUT_STATE,
-          "an instance is the only one of its application and profiles with holdfast.config.restart=exit, so its restart could cause downtime; start a second one, or add --allow-downtime");
+      throw alone();
     }
+    return rivals.isEmpty() && !behindItself ? run : run.with(run.turn().queued());
+  }
+
+  static StoreException alone() {
+    return new StoreException(
+        EtcdError.ROLLOUT_STATE,
+        "an instance is the only one of its application and profiles with holdfast.config.restart=exit, so its restart could cause downtime; start a second one, or add --allow-downtime");
+  }
+
+  /** Whether all members read the records of queued restarts. */
+  boolean hasQueue() {
+    return steps.commands().levels().allow(Feature.QUEUED_RESTARTS);
+  }
+
+  private void unlessAnotherStarts(Rollout own, Transaction transaction) {
+    transaction.unlessWrittenSince(
+        KeyRange.prefix(RolloutKeys.ACTIVE + own.place().root()), reader.revision());
+  }
+
+  /** The rollouts that must not restart instances while this one does. */
+  List<Rollout> rivals(Rollout own, List<Instance> eligible) {
+    return others(own).stream()
+        .filter(other -> own.run().isAutomatic() || other.isRestarting())
+        .filter(
+            other ->
+                (other.target().equals(own.target()) && other.meets(own.draft().layers()))
+                    || eligible.stream().anyMatch(reachedBy(other)))
+        .toList();
+  }
+
+  private static String nameFor(Rollout own, Rollout other) {
+    return other.target().equals(own.target()) ? other.title() : "a rollout of another layer";
+  }
+
+  private static RestartQueue.Entry entry(Rollout own, Rollout one) {
+    return new RestartQueue.Entry(
+        nameFor(own, one), one.run(), one.start().millis(), one.isActive() && one.run().paused());
   }
 
   private List<Rollout> others(Rollout own) {
@@ -88,31 +126,63 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
     return one -> mayRead.test(one.application()) && reach.includes(one.prefixes());
   }
 
-  /** Returns nothing unless the leader restarts the rollout's instances. */
+  /** The reason of a completed rollout without stages says that its restarts were stopped. */
+  static Restarts.Purpose purposeOf(Rollout rollout) {
+    return switch (rollout.state()) {
+      case ACTIVE -> Restarts.Purpose.STAGES;
+      case ROLLED_BACK -> Restarts.Purpose.STORED_VALUES;
+      case DRAFT, COMPLETED ->
+          rollout.run().restartsAfterWrite() && rollout.reason().isEmpty()
+              ? Restarts.Purpose.STORED_VALUES
+              : Restarts.Purpose.NONE;
+    };
+  }
+
+  /** Whether {@link Restarts} decides its steps. */
+  static boolean decides(Rollout rollout) {
+    return rollout.isRestarting() || (rollout.isActive() && rollout.run().isQueued());
+  }
+
+  /** Returns nothing unless the leader restarts the rollout's instances, or it is queued. */
   Optional<Restarts.Inputs> inputs(Rollout rollout, List<Instance> eligible) {
-    if (!rollout.isRestarting()) {
+    if (!decides(rollout)) {
       return Optional.empty();
     }
-    Restarts.Purpose purpose =
-        switch (rollout.state()) {
-          case ACTIVE -> Restarts.Purpose.STAGES;
-          case ROLLED_BACK -> Restarts.Purpose.ROLLBACK;
-          case DRAFT, COMPLETED -> Restarts.Purpose.NONE;
-        };
-    List<Predicate<Instance>> others =
-        others(rollout).stream().map(AutomaticRestarts::reachedBy).toList();
-    Set<String> contested =
-        eligible.stream()
-            .filter(one -> others.stream().anyMatch(other -> other.test(one)))
-            .map(Instance::id)
-            .collect(Collectors.toSet());
+    boolean queued = rollout.run().isQueued();
     return Optional.of(
         new Restarts.Inputs(
             rollout.title(),
-            purpose,
+            purposeOf(rollout),
             reader.restartRequests(rollout),
-            reader.startedWith(rollout.draft()),
-            contested));
+            reader.outdatedBy(rollout),
+            queued ? Set.of() : contested(rollout, eligible),
+            queued ? ahead(rollout, eligible) : Optional.empty()));
+  }
+
+  private Set<String> contested(Rollout rollout, List<Instance> eligible) {
+    List<Predicate<Instance>> others =
+        others(rollout).stream()
+            .filter(other -> !other.run().isQueued())
+            .map(AutomaticRestarts::reachedBy)
+            .toList();
+    return eligible.stream()
+        .filter(one -> others.stream().anyMatch(other -> other.test(one)))
+        .map(Instance::id)
+        .collect(Collectors.toSet());
+  }
+
+  private Optional<String> ahead(Rollout own, List<Instance> eligible) {
+    return RestartQueue.ahead(
+            entry(own, own), rivals(own, eligible).stream().map(one -> entry(own, one)).toList())
+        .map(RestartQueue.Entry::name);
+  }
+
+  StepRunner.Attempt<Rollout> dequeue(Requester starter, Stored stored, Run run) {
+    Rollout next = stored.rollout().at(run, stored.rollout().updatedMillis());
+    Transaction transaction =
+        new Transaction(reader).replace(RolloutKeys.DEQUEUED, Optional.of(new byte[0]));
+    unlessAnotherStarts(next, transaction);
+    return steps.write(starter, transaction.store(next, stored.modRevision()), next);
   }
 
   StepRunner.Attempt<Rollout> take(Requester starter, Stored stored, Step.Restart step) {
@@ -131,7 +201,8 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
     Run run = rollout.run();
     String reason =
         rollout.reason()
-            + (failure.isEmpty() ? "" : "; no further instance is restarted: " + failure);
+            + (failure.isEmpty() || rollout.reason().isEmpty() ? "" : "; ")
+            + (failure.isEmpty() ? "" : "no further instance is restarted: " + failure);
     Rollout next =
         rollout
             .at(run.with(run.turn().ended()), rollout.updatedMillis())

@@ -61,13 +61,16 @@ record Controls(StepRunner steps) {
     // An earlier release has not recorded whom it reaches.
     draft = WideDrafts.withReach(reader, who, draft, changes);
     requireNotRejected(draft);
-    AutomaticRestarts.requireEnded(draft);
+    // The draft of a revert has its restarts already.
+    boolean reverts = stages.isEmpty() && draft.run().restartsAfterWrite();
     Run run =
         Run.of(
             steps.newId(),
             stages,
             reportMillis,
-            new AutomaticRestarts(steps, reader).effective(wanted, draft));
+            reverts
+                ? draft.run().options()
+                : new AutomaticRestarts(steps, reader).effective(wanted, draft));
     Transaction writing = new Transaction(reader).changeAll(changes);
     Command.Txn checked = writing.build();
     Approval approval = steps.approval(reader, changes);
@@ -88,8 +91,10 @@ record Controls(StepRunner steps) {
     Transaction transaction = stages.isEmpty() ? writing : new Transaction(reader);
     transaction.underRulesOf(approval.rulesRevision());
     transaction.onlyIf(approval.effects().unchanged(draft, verdict.layers()));
+    Restarting restarting = new Restarting(steps, reader);
+    boolean detached = restarting.detach(stored.rollout(), transaction).isPresent();
     if (stages.isEmpty()) {
-      started = started.ended(Rollout.State.COMPLETED, "", now);
+      started = restarting.afterWrite(started.ended(Rollout.State.COMPLETED, "", now), transaction);
       transaction.markCompleted(draft.draft());
       warnIfUnread(reader, who, draft);
       transaction.store(started, stored.modRevision());
@@ -98,7 +103,7 @@ record Controls(StepRunner steps) {
       elevated =
           new FiringAlerts(steps, reader).admit(elevated, started, despiteAlerts, transaction);
       WideDrafts.admit(steps, reader, started, transaction);
-      Rollout delivering = withFirstInstances(reader, started, transaction);
+      Rollout delivering = withFirstInstances(reader, started, detached, transaction);
       transaction.activate(delivering).store(delivering, stored.modRevision());
     }
     // Instances cannot report to a full store, so stages would only use up its reserve.
@@ -166,12 +171,13 @@ record Controls(StepRunner steps) {
    * shows the rollout before it.
    */
   private Rollout withFirstInstances(
-      RolloutReader reader, Rollout started, Transaction transaction) {
+      RolloutReader reader, Rollout started, boolean detached, Transaction transaction) {
     List<Instance> eligible = eligibleInstances(reader, started);
-    if (started.run().options().restart()) {
-      new AutomaticRestarts(steps, reader).admit(started, eligible, transaction);
-    }
-    Run begun = started.run().begun(Instance.countStaying(eligible));
+    Run admitted =
+        started.run().options().restart()
+            ? new AutomaticRestarts(steps, reader).admit(started, eligible, detached, transaction)
+            : started.run();
+    Run begun = admitted.begun(Instance.countStaying(eligible));
     if (Progression.next(begun, eligible, Map.of(), Progression.Elapsed.NONE)
         instanceof Step.Proceed first) {
       Rollout delivering = started.at(first.run(), started.updatedMillis());
@@ -228,6 +234,15 @@ record Controls(StepRunner steps) {
         given.requireTried(),
         timeout("start", given.startTimeoutMillis(), defaultMillis),
         given.exits());
+  }
+
+  /** Returns the options of restarts without a change. */
+  static Run.Options restartOptions(long startTimeoutMillis, boolean allowDowntime) {
+    return new Run.Options(
+        true,
+        false,
+        timeout("start", startTimeoutMillis, DEFAULT_START_TIMEOUT_MILLIS),
+        allowDowntime ? Run.Exits.ANY : Run.Exits.EXCEPT_LAST_READY);
   }
 
   /** Fails unless every stage has an instance, or waits for instances to start. */
@@ -357,14 +372,17 @@ record Controls(StepRunner steps) {
     if (!permissions.mayReport(rollout)) {
       permissions.checkMayChange(reader, rollout);
     }
+    String detail = reason.isBlank() ? "" : ": " + Texts.shortened(reason, REASON_CHARS_MAX);
+    if (rollout.run().restartsAfterWrite() && rollout.isRestarting()) {
+      return new Restarting(steps, reader).stop(permissions, stored, detail);
+    }
     if (rollout.state() != Rollout.State.ACTIVE) {
       throw StepRunner.wrongState(
           rollout,
-          rollout.state() == Rollout.State.COMPLETED
+          rollout.state() == Rollout.State.COMPLETED && !rollout.isRestartOnly()
               ? "revert it instead"
-              : "no instance runs with it");
+              : "there is nothing to abort");
     }
-    String detail = reason.isBlank() ? "" : ": " + Texts.shortened(reason, REASON_CHARS_MAX);
     // It keeps no findings, so that it need not wait for the reports to be read.
     return steps.rollBack(
         reader,

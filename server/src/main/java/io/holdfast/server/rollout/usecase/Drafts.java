@@ -22,6 +22,7 @@ import io.holdfast.server.rollout.Signature;
 import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
@@ -52,11 +53,16 @@ record Drafts(StepRunner steps) {
 
   StepRunner.Attempt<Status> create(
       RolloutReader reader, Requester who, NewDraft request, List<Change> wanted) {
-    return create(reader, who, request, wanted, false);
+    return create(reader, who, request, wanted, Optional.empty());
   }
 
+  /** For a revert, {@code revert} has the options with which it is published. */
   private StepRunner.Attempt<Status> create(
-      RolloutReader reader, Requester who, NewDraft request, List<Change> wanted, boolean revert) {
+      RolloutReader reader,
+      Requester who,
+      NewDraft request,
+      List<Change> wanted,
+      Optional<Run.Options> revert) {
     Permissions permissions = steps.permissions(who.caller());
     checkTexts(request, Refusals.THROWN);
     ApplicationKeys target = targetOf(request);
@@ -74,21 +80,18 @@ record Drafts(StepRunner steps) {
             permissions, request, changes, parts.size(), layers(target, changes, Refusals.THROWN));
     Rollout plain =
         WideDrafts.withReach(reader, who, Rollout.of(request.name(), target, draft), changes);
-    Optional<Stored> replaced = namesake(reader, permissions, plain, revert);
+    Optional<Stored> replaced = namesake(reader, permissions, plain, revert.isPresent());
     replaced.ifPresent(old -> checkReplaceable(reader, permissions, request, old.rollout()));
     Transaction transaction = new Transaction(reader).storeParts(draft.id(), parts);
     if (!request.note().isEmpty()) {
       transaction.put(Command.Put.of(RolloutKeys.note(draft.id()), Key.of(request.note()).bytes()));
     }
-    Rollout rollout = store(reader, transaction, plain, replaced);
+    Run run = Run.of("", List.of(), 0, revert.orElse(Run.Options.NONE));
+    Rollout rollout = store(reader, transaction, plain.at(run, plain.updatedMillis()), replaced);
     Set<String> rewritten = new HashSet<>(Set.of(rollout.name()));
     replaced.ifPresent(old -> rewritten.add(old.rollout().name()));
-    List<Summary> others =
-        sharingLimits(reader, permissions, rollout)
-            .filter(one -> !rewritten.contains(one.name()))
-            .sorted(Summary.NEWEST_FIRST)
-            .toList();
-    Retention.expired(rollout, others).forEach(transaction::deleteWhole);
+    replaced.ifPresent(old -> new Restarting(steps, reader).detach(old.rollout(), transaction));
+    expire(reader, permissions, rollout, rewritten, transaction);
     Approval approval = steps.approval(reader, changes);
     if (!approval.rules().isEmpty()) {
       recordEffect(RolloutKeys.createdEffect(draft.id()), rollout, approval, transaction);
@@ -104,6 +107,21 @@ record Drafts(StepRunner steps) {
     StepRunner.Attempt<Status> step =
         steps.write(permissions.elevated(who, false), transaction, status);
     return steps.ifValid(who, new Transaction(reader).changeAll(changes).build(), step);
+  }
+
+  /** Deletes the ended rollouts that must make room for a new record. */
+  void expire(
+      RolloutReader reader,
+      Permissions permissions,
+      Rollout added,
+      Set<String> rewritten,
+      Transaction transaction) {
+    List<Summary> others =
+        sharingLimits(reader, permissions, added)
+            .filter(one -> !rewritten.contains(one.name()))
+            .sorted(Summary.NEWEST_FIRST)
+            .toList();
+    Retention.expired(added, others).forEach(transaction::deleteWhole);
   }
 
   private static void recordEffect(
@@ -208,7 +226,8 @@ record Drafts(StepRunner steps) {
     String former = replaced.map(old -> old.rollout().name()).orElse("");
     String name =
         reader.modRevision(plainKey) == 0 || former.equals(plain.name()) ? plain.name() : scoped;
-    Rollout rollout = Rollout.of(name, plain.place(), plain.draft());
+    Rollout rollout =
+        Rollout.of(name, plain.place(), plain.draft()).at(plain.run(), plain.updatedMillis());
     transaction.unlessChanged(plainKey).unlessChanged(RolloutKeys.record(scoped));
     if (former.equals(name)) {
       Stored old = replaced.orElseThrow();
@@ -339,12 +358,11 @@ record Drafts(StepRunner steps) {
     if (old.state() == Rollout.State.ACTIVE) {
       throw StepRunner.wrongState(old, "abort it first");
     }
-    AutomaticRestarts.requireEnded(old);
   }
 
   /** The undoing is a draft like any other, so that it cannot be used to avoid an approval. */
   StepRunner.Attempt<Status> createInverse(
-      RolloutReader reader, Requester who, String name, boolean force) {
+      RolloutReader reader, Requester who, String name, boolean force, boolean restart) {
     Permissions permissions = steps.permissions(who.caller());
     Rollout done =
         steps
@@ -353,6 +371,9 @@ record Drafts(StepRunner steps) {
             .rollout();
     if (done.state() != Rollout.State.COMPLETED) {
       throw StepRunner.wrongState(done, "only a completed rollout can be reverted");
+    }
+    if (done.isRestartOnly()) {
+      throw StepRunner.wrongState(done, "it has changed no key, so there is nothing to revert");
     }
     List<Change> inverse = reader.changes(done.draft()).stream().map(Change::inverse).toList();
     permissions.checkChanges(inverse);
@@ -383,8 +404,17 @@ record Drafts(StepRunner steps) {
       String end = "-" + Texts.digest(undo);
       undo = undo.substring(0, Math.min(undo.length(), NAME_CHARS_MAX - end.length())) + end;
     }
+    Run.Options options = new Restarting(steps, reader).optionsForRevert(done);
+    if (restart && done.run().options().restart() && !options.restart()) {
+      who.notes()
+          .accept("accepted, but a revert restarts instances only once all members are upgraded");
+    }
     return create(
-        reader, who, new NewDraft(undo, done.target(), message, true), revert.changes(), true);
+        reader,
+        who,
+        new NewDraft(undo, done.target(), message, true),
+        revert.changes(),
+        Optional.of(restart ? options : options.with(Run.Exits.NONE)));
   }
 
   StepRunner.Attempt<Status> approve(RolloutReader reader, Requester who, Name name) {

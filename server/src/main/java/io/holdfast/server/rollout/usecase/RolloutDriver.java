@@ -223,7 +223,7 @@ final class RolloutDriver {
         // A look at the previous revision may have found nothing, so it is repeated.
         one.seenChanges = -1;
       }
-      if (stored.rollout().isRestarting()) {
+      if (AutomaticRestarts.decides(stored.rollout())) {
         // Another rollout may have released its instances.
         one.seenChanges = -1;
         if (one.stored == null || !isSameTurn(one.stored.rollout(), stored.rollout())) {
@@ -461,6 +461,9 @@ final class RolloutDriver {
           restart.written().stream().anyMatch(RestartRequest::isExit) ? "Restart" : "Advance";
       return new AutomaticRestarts(steps, reader)
           .take(steps.starter(rollout, call), stored, restart);
+    } else if (step instanceof Step.Dequeue dequeue) {
+      return new AutomaticRestarts(steps, reader)
+          .dequeue(steps.starter(rollout, "Advance"), stored, dequeue.run());
     } else if (step instanceof Step.EndRestarts end) {
       return new AutomaticRestarts(steps, reader)
           .end(steps.starter(rollout, "Advance"), stored, end.failure());

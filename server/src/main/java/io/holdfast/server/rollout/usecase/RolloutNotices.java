@@ -52,7 +52,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             long revision = version.get().modRevision();
             Optional<KeyValue> earlier = view.versionAt(key, revision - 1);
             RolloutJson.rollout(version.get(), 0)
-                .filter(one -> !one.isActive() && isNew(one, earlier))
+                .filter(one -> !one.isActive() && !one.isRestartOnly() && isNew(one, earlier))
                 .ifPresent(one -> offer(one, revision, audience, found));
             version = earlier;
           }

@@ -18,6 +18,7 @@ import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.member.usecase.OtherMembers;
+import io.holdfast.server.member.usecase.OutdatedInstances;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
@@ -79,7 +80,8 @@ public final class RolloutUseCases {
    * @param draftId the draft's own, or that of {@link ApprovedEffects#reviewId}
    * @param chosen the IDs of the instances that have an assignment
    * @param waitingFor empty unless it is in progress or still restarts instances
-   * @param stillRunning the instances that started with the changes before a rollback
+   * @param stillRunning the instances that wait for a restart. After a rollback, those that started
+   *     with the changes
    */
   public record Status(
       Rollout rollout,
@@ -108,6 +110,20 @@ public final class RolloutUseCases {
           "",
           Names.NONE,
           Names.NONE);
+    }
+
+    Status withOutdated(Names outdated) {
+      return new Status(
+          rollout,
+          draftId,
+          needsApproval,
+          mayApprove,
+          instances,
+          chosen,
+          conflicts,
+          waitingFor,
+          outdated,
+          restartCandidates);
     }
 
     public static Status of(Rollout rollout) {
@@ -338,9 +354,23 @@ public final class RolloutUseCases {
                         .map(Status::of)));
   }
 
-  public CompletionStage<Response<Status>> revert(Requester who, String name, boolean force) {
+  /** Restarts the instances of a layer that wait for it. The result is empty if none does. */
+  public CompletionStage<Response<Optional<Status>>> restart(
+      Requester who, String layer, long startTimeoutMillis, boolean allowDowntime) {
+    Run.Options options = Controls.restartOptions(startTimeoutMillis, allowDowntime);
+    OutdatedInstances states = extensions.get(OutdatedInstances.class);
     return steps
-        .take(who, reader -> drafts.createInverse(reader, who, name, force))
+        .take(who, reader -> new Restarting(steps, reader).request(who, layer, options, states))
+        .thenApply(
+            done ->
+                done.map(one -> one.map(steps.permissions(who.caller())::shown).map(Status::of)));
+  }
+
+  /** With {@code restart}, the revert of a rollout with restarts has them too. */
+  public CompletionStage<Response<Status>> revert(
+      Requester who, String name, boolean force, boolean restart) {
+    return steps
+        .take(who, reader -> drafts.createInverse(reader, who, name, force, restart))
         .thenCompose(
             created -> {
               Rollout undo = created.body().rollout();
@@ -357,19 +387,31 @@ public final class RolloutUseCases {
   }
 
   public CompletionStage<Response<Status>> get(Requester who, Name name) {
-    return query(who, queries -> queries.get(name));
+    return query(who, queries -> awaited(queries).addTo(queries.get(name), queries.permissions()));
+  }
+
+  private AwaitedRestarts awaited(Queries queries) {
+    return new AwaitedRestarts(steps, queries.reader(), extensions.get(OutdatedInstances.class));
+  }
+
+  private CompletionStage<Response<List<Status>>> list(
+      Requester who, String target, Function<Queries, List<Status>> query) {
+    return query(
+        who,
+        queries -> awaited(queries).addTo(query.apply(queries), target, queries.permissions()));
   }
 
   /** Those that reach an application: its own, and those of shared layers and wider targets. */
   public CompletionStage<Response<List<Status>>> listReaching(
       Requester who, String target, boolean review) {
-    return query(who, queries -> queries.listReaching(RolloutKeys.parseTarget(target), review));
+    return list(
+        who, target, queries -> queries.listReaching(RolloutKeys.parseTarget(target), review));
   }
 
   /** With {@code review}, also finds which need approval, and which the caller may approve. */
   public CompletionStage<Response<List<Status>>> list(
       Requester who, String target, boolean review) {
-    return query(who, queries -> queries.list(target, review));
+    return list(who, target, queries -> queries.list(target, review));
   }
 
   public CompletionStage<Response<Plan>> plan(

@@ -247,6 +247,9 @@ record StepRunner(
             .markCompleted(active.draft())
             .deactivate(active, another(reader, active))
             .store(completed, stored.modRevision());
+    if (active.run().options().restart()) {
+      transaction.awaitRestart(active.draft(), Participants.of(reader, active).unchosen());
+    }
     return write(publishing(elevated, completed), transaction, completed);
   }
 

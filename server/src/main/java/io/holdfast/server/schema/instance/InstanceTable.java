@@ -43,6 +43,7 @@ public record InstanceTable(
   /** One instance; {@code instances.proto} describes the fields. */
   public record Instance(
       String application,
+      String id,
       String name,
       long revision,
       String since,
@@ -151,6 +152,7 @@ public record InstanceTable(
       Instance instance =
           new Instance(
               report.application(),
+              report.id(),
               report.name(),
               report.revision(),
               report.since(),

@@ -23,6 +23,7 @@ import java.util.Optional;
  */
 record Report(
     String application,
+    String id,
     String name,
     long revision,
     long seen,
@@ -62,6 +63,7 @@ record Report(
     return Optional.of(
         new Report(
             key.substring(ReportKey.PREFIX.length(), slash),
+            text(json.path("id")),
             text(json.path("instance")),
             revision,
             seen,

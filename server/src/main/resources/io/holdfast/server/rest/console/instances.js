@@ -1,6 +1,8 @@
 // The running instances, in the states that the member gives them.
 import * as api from './api.js';
-import {badge, element, note, time} from './dom.js';
+import {badge, bar, element, note, time} from './dom.js';
+import {layerOf, placeOfReport} from './places.js';
+import {restartButtons} from './restart.js';
 import {mayRead, rights} from './rights.js';
 import {Sorting} from './sorting.js';
 import {shownName} from './text.js';
@@ -59,7 +61,15 @@ export function currentBadge(instances) {
 export const instanceSorting = onChange =>
   new Sorting({Instance: one => one.name, State: one => one.state, Revision: one => one.revision, Since: one => one.since}, onChange);
 
-export const instanceTable = (name, instances, sorting) =>
+function restartBar(instances) {
+  const waiting = instances.filter(({state}) => state === 'restart-required' || state === 'last-good-start');
+  const buttons = restartButtons(waiting.map(one => layerOf(placeOfReport(one))));
+  return buttons.length > 0 && bar(buttons);
+}
+
+export const instanceTable = (name, instances, sorting) => [
+  restartBar(instances),
   sorting.table(`Instances of ${name}`, ['Instance', 'State', 'Revision', 'Since', 'Top layer'], instances, one => [
     element('strong', {}, shownName(one.name)), element('div', {}, badge(one.state.replaceAll('-', ' '), MOODS[one.state]), details(one)), one.revision, time(one.since),
-    element('span', {class: 'key', title: one.layers.join(' > ')}, shownName(one.layers[0] ?? ''))]);
+    element('span', {class: 'key', title: one.layers.join(' > ')}, shownName(one.layers[0] ?? ''))]),
+];

@@ -8,7 +8,7 @@ import {addressOf, concerns, placeOf} from './places.js';
 import {planView} from './plan.js';
 import {findingList, isApproval, readPreview} from './preview.js';
 import {kindOf} from './review.js';
-import {alertsPart, applicationOf, isActive, layersOf, mayWriteAll, referenceOf, stageText, stateBadge} from './rollouts.js';
+import {alertsPart, applicationOf, hasStoppedRestarts, isActive, layersOf, mayWriteAll, referenceOf, restartsAtOnce, stageText, stateBadge} from './rollouts.js';
 import {actionsFor} from './steering.js';
 import {keyLink, shownName} from './text.js';
 
@@ -33,6 +33,8 @@ const INSTANCE_STATES = {
   failed: ['failed', 'bad'],
   ineligible: ['excluded from stages'],
 };
+
+const AWAITS_RESTART = ['waiting for a restart', 'warn'];
 
 const readRollout = path => api.get(path, {}, AbortSignal.timeout(TIMEOUT_MILLIS));
 const differs = (one, other) => ['state', 'conflicts', 'rejection', 'draftId', 'needsApproval', 'mayApprove']
@@ -95,10 +97,11 @@ export async function rolloutPage(name, signal) {
   const changes = changesPart(part, path, rollout);
   const body = element('div');
   // A draft is opened for its diff, and a rollout for its instances.
-  const arrange = () => body.append(...(rollout.state === 'draft' ? [plan, changes, instances] : [instances, plan, changes]));
+  const ofChanges = rollout.keys > 0 ? [plan, changes] : [];
+  const arrange = () => body.append(...(rollout.state === 'draft' ? [...ofChanges, instances] : [instances, ...ofChanges]));
   arrange();
   let ticks = 0;
-  every(POLL_MILLIS, () => (isActive(rollout) || ++ticks % POLLS_PER_IDLE_POLL === 0) && poll(), signal);
+  every(POLL_MILLIS, () => (isActive(rollout) || rollout.restarting || ++ticks % POLLS_PER_IDLE_POLL === 0) && poll(), signal);
   const place = applicationOf(rollout);
   onChange(key => {
     const changesLayers = key === undefined || layersOf(rollout).some(layer => concerns(placeOf(layer))(key));
@@ -118,6 +121,9 @@ export async function rolloutPage(name, signal) {
 
 /** The summary says whether an approval is missing. Permissions matter only to a user who is offered to start the draft. */
 async function previewOf(rollout) {
+  if (rollout.keys === 0) {
+    return {content: []};
+  }
   const {findings, plan, draftId} = await readPreview({storedDraft: referenceOf(rollout)}, TIMEOUT_MILLIS);
   const shown = findings.filter(one => !isApproval(one) && (one.kind !== 'permission' || mayWriteAll(rollout)));
   const content = [shown.length > 0 && [element('h2', {}, 'If it starts now'), findingList(shown)], element('h2', {}, 'Properties'), planView(plan)];
@@ -133,6 +139,8 @@ async function whyGone({name, target, layers}) {
 
 const byAt = (user, instant) => instant && [time(instant), user && ` by ${user}`];
 
+const waitingFor = rollout => rollout.waitingFor && element('p', {class: 'prose'}, element('strong', {}, 'Waiting for '), `${rollout.waitingFor}.`);
+
 function summary(rollout, trouble, poll, openedId, shownId) {
   const {name, state, message, reason, conflicts, needsApproval, rejection} = rollout;
   return [
@@ -142,7 +150,9 @@ function summary(rollout, trouble, poll, openedId, shownId) {
       element('span', {class: 'grow'}), !trouble && actionsFor(rollout, poll, shownId)),
     trouble && problem(trouble),
     message && element('p', {class: 'prose'}, message),
-    reason && (state === 'rolled-back' ? problem(element('strong', {}, 'Rolled back: '), reason) : note(reason)),
+    reason && (state === 'rolled-back' || hasStoppedRestarts(rollout)
+      ? problem(element('strong', {}, state === 'rolled-back' ? 'Rolled back: ' : 'Not finished: '), reason) : note(reason)),
+    rollout.stages.length === 0 && waitingFor(rollout),
     conflicts.length > 0 && problem(element('strong', {}, 'Conflict: '), 'keys have changed since this draft was created, so it cannot start. Create a new draft. ',
       conflicts.slice(0, 3).map((key, at) => [at > 0 && ', ', element('code', {}, shownName(key))]), conflicts.length > 3 && ', …'),
     rejection && problem(element('strong', {}, `Rejected by ${rejection.user}: `), rejection.message),
@@ -151,8 +161,8 @@ function summary(rollout, trouble, poll, openedId, shownId) {
     needsApproval && rollout.draftId !== openedId
       && problem(element('strong', {}, 'Changed: '), 'other changes have altered what this draft does since you opened it. Review its properties again.'),
     facts([['Layers', element('span', {class: 'key'}, layersOf(rollout).map((layer, at) => [at > 0 && ' ', shownName(layer)]))], ['Created', byAt(rollout.author, rollout.createdAt)],
-      ['Approved by', rollout.approver], ['Started', byAt(rollout.startedBy, rollout.startedAt)], ['Ended', byAt(undefined, rollout.endedAt)],
-      ['Options', [rollout.restart && 'starting instances only', rollout.requireTried && 'every property must be tried'].filter(Boolean).join(', ') || undefined]]),
+      ['Approved by', rollout.approver], ['Started', byAt(rollout.startedBy, rollout.startedAt)], ['Ended', rollout.restarting ? undefined : byAt(undefined, rollout.endedAt)],
+      ['Options', [rollout.restart && !restartsAtOnce(rollout) && 'starting instances only', rollout.requireTried && 'every property must be tried'].filter(Boolean).join(', ') || undefined]]),
   ];
 }
 
@@ -187,14 +197,16 @@ const stages = rollout => rollout.stages.length > 0 && [
       element('progress', {'aria-label': `Bake time of stage ${at + 1}`, max: bakeSeconds || 1, value: bakeSeconds ? baked : Number(mood === 'good')}),
       note(bakeSeconds === 0 ? 'No bake time' : `Baked ${duration(baked === bakeSeconds ? baked : Math.floor(baked))} of ${duration(bakeSeconds)}`));
   })),
-  rollout.waitingFor && element('p', {class: 'prose'}, element('strong', {}, 'Waiting for '), `${rollout.waitingFor}.`),
+  waitingFor(rollout),
 ];
 
 function instancesPart(part, current) {
   let shown = SHOWN_STEP;
   const made = part(() => {
-    const {state, target, instances, instanceCount} = current();
-    const stateOf = one => (state === 'completed' ? INSTANCE_STATES.waiting : INSTANCE_STATES[one.state]);
+    const {state, target, instances, instanceCount, awaitingRestart, stillRunning} = current();
+    const outdated = new Set((awaitingRestart ?? stillRunning)?.names);
+    const usualState = one => INSTANCE_STATES[state === 'completed' ? 'waiting' : one.state];
+    const stateOf = one => (outdated.has(one.name) && one.state === 'waiting' ? AWAITS_RESTART : usualState(one));
     return [
       bar(element('h2', {}, 'Instances'),
         [...Map.groupBy(instances, stateOf)].map(([[text, mood], some]) => badge(`${some.length} ${text}`, mood))),

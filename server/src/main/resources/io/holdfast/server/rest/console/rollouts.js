@@ -12,8 +12,18 @@ const SHOWN_STEP = 50;
 const MOODS = {running: 'accent', paused: 'warn', completed: 'good', 'rolled-back': 'bad'};
 
 export const isActive = ({state}) => state === 'running' || state === 'paused';
-export const stateBadge = ({state}) => badge(state.replace('-', ' '), MOODS[state]);
+/** A completed rollout is not in effect until its instances have restarted. */
+export function stateBadge({state, restarting, awaitingRestart}) {
+  if (state === 'completed' && (restarting || awaitingRestart)) {
+    return restarting ? badge('restarting', 'accent') : badge('restart required', 'warn');
+  }
+  return badge(`${state.replace('-', ' ')}${restarting ? ', restarting' : ''}`, MOODS[state]);
+}
+
 export const stageText = ({stage, stages}) => `stage ${stage + 1} of ${stages.length}`;
+/** Whether it restarts instances without stages, as a revert does. */
+export const restartsAtOnce = ({restart, stages}) => Boolean(restart) && stages.length === 0;
+export const hasStoppedRestarts = rollout => restartsAtOnce(rollout) && rollout.reason !== undefined;
 /** Names one draft, whichever other applications use its name. */
 export const referenceOf = ({name, draftId}) => `${name}@${draftId}`;
 /** Updates the count of the inbox at once. */
@@ -46,8 +56,9 @@ export function rolloutBanner(place, signal) {
   const part = polledPart(signal, async () => {
     // The tab Rollouts shows why they cannot be listed.
     const rollouts = await rolloutsOf(place).catch(() => []);
-    return rollouts.filter(isActive).map(rollout => element('p', {class: 'notice warn'},
-      'The rollout ', rolloutLink(rollout), ` is ${rollout.state}. The instances that it has chosen run with its values instead of the stored ones.`));
+    return rollouts.filter(rollout => isActive(rollout) || rollout.restarting).map(rollout => element('p', {class: 'notice warn'},
+      'The rollout ', rolloutLink(rollout), rollout.restarting ? ' is restarting instances, which do not all run with the stored values yet.'
+        : ` is ${rollout.state}. The instances that it has chosen run with its values instead of the stored ones.`));
   });
   fill(part);
   return part;
@@ -83,7 +94,7 @@ const row = rollout => [
   [rolloutLink(rollout), rollout.message && note(rollout.message)],
   [stateBadge(rollout), isActive(rollout) && note(stageText(rollout)), rollout.state === 'draft' && rollout.approver && note(`approved by ${rollout.approver}`),
     rollout.rejection && note(`rejected by ${rollout.rejection.user}`),
-    rollout.state === 'rolled-back' && note(rollout.reason)],
+    (rollout.state === 'rolled-back' || hasStoppedRestarts(rollout)) && note(rollout.reason)],
   element('a', {href: addressOf('rollouts-of', applicationOf(rollout)), class: 'key line'}, shownName(layersOf(rollout).join(' '))),
   element('span', {class: 'whole'}, count(rollout.keys, 'key')),
   [time(rollout.createdAt, true), rollout.author && note(`by ${rollout.author}`)],

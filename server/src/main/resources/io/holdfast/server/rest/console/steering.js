@@ -6,9 +6,10 @@ import {Overrides} from './overrides.js';
 import {addressOf} from './places.js';
 import {needsRestart} from './plan.js';
 import {readPreview} from './preview.js';
+import {restartButtons} from './restart.js';
 import {revise} from './revise.js';
 import {mayCreateIn, mayRead, rights} from './rights.js';
-import {applicationOf, draftsChanged, isActive, layersOf, mayWriteAll, referenceOf} from './rollouts.js';
+import {applicationOf, draftsChanged, isActive, layersOf, mayWriteAll, referenceOf, restartsAtOnce} from './rollouts.js';
 
 const UNITS = {1: 'seconds', 60: 'minutes', 3600: 'hours'};
 
@@ -21,7 +22,7 @@ const postReviewed = (rollout, action, message, headers) => post(rollout, action
  * @param {string} [shownId] the ID that came with the plan that the page shows
  */
 export function actionsFor(rollout, refresh, shownId) {
-  const {state, needsApproval, mayApprove, rejection, conflicts} = rollout;
+  const {state, needsApproval, mayApprove, rejection, conflicts, restarting, awaitingRestart, stillRunning, reason} = rollout;
   if (!layersOf(rollout).some(mayCreateIn)) {
     return [];
   }
@@ -33,11 +34,13 @@ export function actionsFor(rollout, refresh, shownId) {
     // An approver needs only the protected layers, but every other action needs all.
     mayWriteAll(rollout) && ownActions(rollout, action, canStart),
     isActive(rollout) && action('Abort', abort, 'danger'),
+    !isActive(rollout) && !restarting && (awaitingRestart || stillRunning) && restartButtons(layersOf(rollout)),
+    restarting && restartsAtOnce(rollout) && !reason && action('Stop restarts', stopRestarts, 'danger'),
   ];
 }
 
 function ownActions(rollout, action, canStart) {
-  const {state, needsApproval, rejection, author} = rollout;
+  const {state, needsApproval, rejection, author, keys, restarting} = rollout;
   const mayStart = !needsApproval || rights.privileges.includes('emergency-write');
   return [
     state === 'draft' && author === rights.user && action('Revise', () => revise(rollout, pathOf(rollout)), rejection && 'main'),
@@ -45,8 +48,8 @@ function ownActions(rollout, action, canStart) {
     state === 'running' && action('Pause', () => postReviewed(rollout, 'pause')),
     state === 'paused' && action('Resume', () => postReviewed(rollout, 'resume'), 'main'),
     isActive(rollout) && action('Promote', promote),
-    state === 'completed' && action('Revert', revert),
-    !isActive(rollout) && action('Delete', remove, 'danger'),
+    state === 'completed' && keys > 0 && action('Revert', revert),
+    !isActive(rollout) && !restarting && action('Delete', remove, 'danger'),
   ];
 }
 
@@ -62,7 +65,7 @@ async function start(rollout) {
   const alerts = [...new Set((await readAlerts(rollout.layers)).map(({name}) => name))];
   const overrides = new Overrides();
   overrides.offerEmergency(Boolean(rollout.needsApproval));
-  const hasCandidates = rollout.instances.some(({state}) => state !== 'ineligible');
+  const hasCandidates = !restartsAtOnce(rollout) && rollout.instances.some(({state}) => state !== 'ineligible');
   // The rollout's page shows why there is no preview, and a start does not depend on one.
   const restarts = hasCandidates && await readPreview({storedDraft: referenceOf(rollout)}).then(({plan}) => needsRestart(plan), () => false);
   const unit = select('unit', UNITS);
@@ -73,6 +76,7 @@ async function start(rollout) {
       bakeSeconds: data.get('bake') * data.get('unit'),
       ...Object.fromEntries(['restart', 'allowDowntime', 'requireTried', 'ignoreAlerts'].filter(option => data.has(option)).map(option => [option, true])),
     }, headers)),
+  restartsAtOnce(rollout) && note('Without stages, this revert restarts the instances as its author has asked.'),
   field('Stages', input('stages', {value: hasCandidates ? '1,50%,100%' : '', placeholder: 'none: publish at once', class: 'key'})),
   note('Counts, percentages or labels, separated by commas, such as 1,zone=a,50%,100%. Without stages, all instances get the changes at once.'),
   bar(field('Bake time per stage', input('bake', {type: 'number', min: 0, step: 'any', value: 5, required: true, class: 'short'})), field('Unit', unit)),
@@ -92,21 +96,25 @@ function promote(rollout) {
     note('All instances get the changes now. The remaining stages and bake times are skipped.'), overrides.element);
 }
 
-const abort = rollout => ask(`Abort ${rollout.name}`, 'Abort', data => post(rollout, 'abort', {reason: data.get('reason').trim()}),
+export const abort = rollout => ask(`Abort ${rollout.name}`, 'Abort', data => post(rollout, 'abort', {reason: data.get('reason').trim()}),
   note('The chosen instances return to the stored values.'), field('Reason (optional)', input('reason')));
 
-function revert(rollout) {
+const stopRestarts = rollout => ask(`Stop the restarts of ${rollout.name}`, 'Stop restarts', data => post(rollout, 'abort', {reason: data.get('reason').trim()}),
+  note('No further instance is restarted. The keys keep their values.'), field('Reason (optional)', input('reason')));
+
+export function revert(rollout) {
   const overrides = new Overrides();
   overrides.offerEmergency(rollout.approver !== undefined);
   return ask(`Revert ${rollout.name}`, 'Revert', async data => {
-    const undo = await overrides.send(headers => post(rollout, 'revert', {force: data.has('force')}, headers));
+    const undo = await overrides.send(headers => post(rollout, 'revert', {force: data.has('force'), ...(rollout.restart && !data.has('restart') && {noRestart: true})}, headers));
     location.hash = address('rollout', referenceOf(undo));
   },
-  note('All instances get the former values at once. Where approval is required, this creates a draft instead.'),
+  note('The former values are stored at once. Where approval is required, this creates a draft instead.'),
+  rollout.restart && checkbox('restart', 'Restart the instances, one at a time', true),
   checkbox('force', 'Overwrite keys that have changed since the rollout'), overrides.element);
 }
 
 const remove = rollout => ask(`Delete ${rollout.name}`, 'Delete', async () => {
   await api.change('DELETE', pathOf(rollout), {draftId: rollout.draftId});
   location.hash = addressOf('rollouts-of', applicationOf(rollout));
-}, note(rollout.state === 'completed' ? 'The keys keep their values, but the rollout can no longer be reverted.' : 'Its changes are discarded.'));
+}, rollout.keys > 0 && note(rollout.state === 'completed' ? 'The keys keep their values, but the rollout can no longer be reverted.' : 'Its changes are discarded.'));

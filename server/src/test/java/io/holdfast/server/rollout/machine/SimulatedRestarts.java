@@ -9,6 +9,7 @@ import io.holdfast.formats.rollout.RestartRequest;
 import io.holdfast.server.rollout.machine.Restarts.Purpose;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,12 +17,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Two rollouts in a row with automatic restarts, under leader changes, crashes, partitions,
- * scaling, pauses, aborts and restores. It runs the leader's machine and the instances' consent,
- * and checks each exit against what the processes really do.
+ * Two rollouts with automatic restarts, and the reverts, deadlines and restarts without a change
+ * that come between and during them. They meet leader changes, crashes, partitions, scaling,
+ * pauses, aborts and restores. It runs the leader's machine and the instances' consent, and checks
+ * each exit against what the processes really do.
  */
 final class SimulatedRestarts {
   private static final long TICK_MILLIS = 1_000;
@@ -38,24 +41,64 @@ final class SimulatedRestarts {
     FAILS_LATER
   }
 
+  /** The record of a rollout, a revert or a restart, with its keys. */
+  private static final class Job {
+    final String kind;
+    final Harm harm;
+    final long sinceMillis;
+    final Map<String, RestartRequest> requests = new TreeMap<>();
+    final Set<String> outdated = new TreeSet<>();
+    Run run;
+    Purpose purpose;
+    long version;
+    boolean restored;
+
+    Job(String kind, Harm harm, long sinceMillis, Run run, Purpose purpose) {
+      this.kind = kind;
+      this.harm = harm;
+      this.sinceMillis = sinceMillis;
+      this.run = run;
+      this.purpose = purpose;
+    }
+
+    Job copy() {
+      Job copy = new Job(kind, harm, sinceMillis, run, purpose);
+      copy.requests.putAll(requests);
+      copy.outdated.addAll(outdated);
+      return copy;
+    }
+
+    boolean isActive() {
+      return purpose == Purpose.STAGES;
+    }
+
+    RestartQueue.Entry entry() {
+      return new RestartQueue.Entry(kind, run, sinceMillis, isActive() && run.paused());
+    }
+  }
+
   /** The replicated state. A copy is a backup. */
   private static final class Store {
     final Map<String, Instance> reports = new TreeMap<>();
     final Map<String, String> assigned = new TreeMap<>();
-    final Map<String, RestartRequest> requests = new TreeMap<>();
-    final Set<String> startedWith = new TreeSet<>();
-    Run run = Run.of("0", List.of(), 0, Run.Options.NONE);
-    Purpose purpose = Purpose.NONE;
+
+    /** Those whose restarts have not ended. */
+    final List<Job> jobs = new ArrayList<>();
+
+    /** That of the stored value. */
+    Harm harm = Harm.NONE;
 
     Store copy() {
       Store copy = new Store();
       copy.reports.putAll(reports);
       copy.assigned.putAll(assigned);
-      copy.requests.putAll(requests);
-      copy.startedWith.addAll(startedWith);
-      copy.run = run;
-      copy.purpose = purpose;
+      jobs.forEach(one -> copy.jobs.add(one.copy()));
+      copy.harm = harm;
       return copy;
+    }
+
+    Optional<Job> active() {
+      return jobs.stream().filter(Job::isActive).findFirst();
     }
   }
 
@@ -73,7 +116,7 @@ final class SimulatedRestarts {
     long offlineUntil;
     long unreadyUntil;
     boolean returns = supervised;
-    Optional<RestartRequest> seen = Optional.empty();
+    final Set<RestartRequest> seen = new HashSet<>();
 
     Pod(String profile, boolean released) {
       this.profile = profile;
@@ -103,7 +146,7 @@ final class SimulatedRestarts {
 
     void reconnect() {
       consent.withdraw();
-      seen = Optional.empty();
+      seen.clear();
     }
 
     void tick() {
@@ -113,20 +156,21 @@ final class SimulatedRestarts {
       if (now < offlineUntil || random.nextInt(4) == 0) {
         return;
       }
-      Optional<RestartRequest> request = Optional.ofNullable(store.requests.get(id));
-      if (!released && drainingSince == NEVER && !request.equals(seen)) {
-        seen = request;
-        request.ifPresent(this::respond);
+      for (Job job : store.jobs) {
+        RestartRequest request = job.requests.get(id);
+        if (request != null && !released && drainingSince == NEVER && seen.add(request)) {
+          respond(job, request);
+        }
       }
       store.reports.put(id, report());
       renewed.put(id, now);
     }
 
-    void respond(RestartRequest request) {
+    void respond(Job job, RestartRequest request) {
       if (!request.isExit()) {
         consent.checked(request, isReady(), random.nextLong(), now);
       } else if (consent.accepts(request, isReady(), now)) {
-        checkExit(this);
+        checkExit(job, this);
         drain();
         assertFalse(consent.accepts(request, false, now), "one request caused two exits");
       } else {
@@ -135,18 +179,14 @@ final class SimulatedRestarts {
     }
 
     Instance report() {
-      Map<String, Instance.Trial> trials =
-          store.assigned.containsKey(id) && !isStarting()
-              ? Map.of(
-                  store.run.id(),
-                  new Instance.Trial(
-                      store.run.check(),
-                      !hasFailed(),
-                      "",
-                      hasFailed() ? "down" : "",
-                      false,
-                      Optional.empty()))
-              : Map.of();
+      Map<String, Instance.Trial> trials = new HashMap<>();
+      if (store.assigned.containsKey(id) && !isStarting()) {
+        Run run = store.active().orElseThrow().run;
+        String failure = hasFailed() ? "down" : "";
+        trials.put(
+            run.id(),
+            new Instance.Trial(run.check(), !hasFailed(), "", failure, false, Optional.empty()));
+      }
       return new Instance(
           id,
           "shop",
@@ -177,17 +217,18 @@ final class SimulatedRestarts {
 
   private Store store = new Store();
   private Store backup = new Store();
-  private Harm harm = Harm.NONE;
   private Optional<Pod> lastExit = Optional.empty();
 
   /** Those that had a report when the leader last asked for an exit. */
   private Set<String> knownAtExit = Set.of();
 
   private Set<String> knownAtRequest = Set.of();
-  private boolean restored;
+  private int requestsLeft = 3;
+  private int undosDue;
   private int processes;
   private long now;
-  private long version;
+  private long versions;
+  private long dequeues;
   private long checkedAt;
   private long leaderlessUntil;
 
@@ -207,47 +248,88 @@ final class SimulatedRestarts {
 
   /** Returns the kinds of events that occurred. */
   String runToEnd() {
-    rollOut("a");
-    rollOut("b");
+    rollOut();
+    boolean atOnce = random.nextBoolean();
+    runUntil(() -> atOnce ? store.active().isEmpty() : store.jobs.isEmpty());
+    rollOut();
+    runUntil(() -> store.jobs.isEmpty() && undosDue == 0);
     return events.toString();
   }
 
-  private void rollOut(String id) {
-    harm = random.nextBoolean() ? Harm.NONE : List.of(Harm.values()).get(1 + random.nextInt(3));
-    Run.Exits exits = random.nextInt(5) == 0 ? Run.Exits.ANY : Run.Exits.EXCEPT_LAST_READY;
-    String plan = List.of("1,100%@70s", "1,50%,100%@70s", "100%@70s").get(random.nextInt(3));
-    store.run =
-        Run.of(
-                id,
-                Stage.parse(plan, 5_000),
-                30_000,
-                new Run.Options(true, false, TIMEOUT_MILLIS, exits))
-            .begun(Instance.countStaying(reports()));
-    store.purpose = Purpose.STAGES;
-    store.startedWith.clear();
-    backup = store.copy();
-    restored = false;
-    leaderSees.clear();
+  private void runUntil(BooleanSupplier done) {
     long begunAt = now;
-    while (store.run.turn().phase() != Turn.Phase.ENDED) {
+    while (!done.getAsBoolean()) {
       assertTrue(now - begunAt < END_MILLIS, "it never ends");
+      if (requestsLeft > 0 && random.nextInt(500) == 0) {
+        requestsLeft--;
+        restartWithoutChange();
+      }
       if (!calm) {
         disturbInstances();
         disturbStore();
       }
-      lead();
+      List.copyOf(store.jobs).forEach(this::lead);
       tick();
     }
-    if (calm) {
-      assertEquals(
-          harm == Harm.NONE ? Purpose.NONE : Purpose.ROLLBACK, store.purpose, events::toString);
-      assertTrue(
-          pods.stream()
-              .allMatch(
-                  one ->
-                      one.isReady() && store.startedWith.contains(one.id) == (harm == Harm.NONE)),
-          () -> "an instance is not ready, or has the wrong value: " + events);
+  }
+
+  private Harm anyHarm() {
+    return random.nextBoolean() ? Harm.NONE : List.of(Harm.values()).get(1 + random.nextInt(3));
+  }
+
+  /** The members' clocks differ by up to two minutes. */
+  private Job add(String kind, Harm harm, List<Stage> stages, Purpose purpose) {
+    Run.Exits exits = random.nextInt(5) == 0 ? Run.Exits.ANY : Run.Exits.EXCEPT_LAST_READY;
+    Run.Options options = new Run.Options(true, false, TIMEOUT_MILLIS, exits);
+    Run run = Run.of(Long.toHexString(++versions), stages, 30_000, options);
+    boolean queued = stages.isEmpty() || !store.jobs.isEmpty();
+    Job job =
+        new Job(
+            kind,
+            harm,
+            now + random.nextInt(120_000),
+            queued ? run.with(run.turn().queued()) : run,
+            purpose);
+    if (!store.jobs.isEmpty()) {
+      events.add(kind + " waited");
     }
+    store.jobs.add(job);
+    return job;
+  }
+
+  private void rollOut() {
+    String plan = List.of("1,100%@70s", "1,50%,100%@70s", "100%@70s").get(random.nextInt(3));
+    Job job = add("a rollout", anyHarm(), Stage.parse(plan, 5_000), Purpose.STAGES);
+    job.run = job.run.begun(Instance.countStaying(reports()));
+    dequeues++;
+    backup = store.copy();
+  }
+
+  /** A user reverts at once, whereas a deadline comes at any time, also during the next rollout. */
+  private void undoLater() {
+    boolean deadline = random.nextBoolean();
+    undosDue++;
+    pending.add(
+        new Later(
+            now + (deadline ? random.nextInt(400_000) : 0),
+            () -> {
+              undosDue--;
+              store.harm = Harm.NONE;
+              restartSome(deadline ? "a deadline" : "a revert", any -> true);
+            }));
+  }
+
+  /** Follows a put, which no canary has tried. */
+  private void restartWithoutChange() {
+    store.harm = calm ? Harm.NONE : anyHarm();
+    restartSome("a restart", any -> random.nextInt(4) > 0);
+  }
+
+  private void restartSome(String kind, Predicate<Instance> wanted) {
+    Job job = add(kind, Harm.NONE, List.of(), Purpose.STORED_VALUES);
+    reports().stream()
+        .filter(one -> !one.stopping() && wanted.test(one))
+        .forEach(one -> job.outdated.add(one.id()));
   }
 
   private List<Instance> reports() {
@@ -257,18 +339,19 @@ final class SimulatedRestarts {
   private void start(String profile, boolean released) {
     Pod pod = new Pod(profile, released);
     pods.add(pod);
-    Optional<Run> joined =
-        store.purpose == Purpose.STAGES ? store.run.joinedBy(pod.report()) : Optional.empty();
+    pod.harmed = store.harm;
+    Optional<Run> joined = store.active().flatMap(job -> job.run.joinedBy(pod.report()));
     if (joined.isPresent()) {
-      store.run = joined.get();
-      version++;
+      Job job = store.active().orElseThrow();
+      job.run = joined.get();
+      job.version = ++versions;
       store.assigned.put(pod.id, pod.id);
-      store.startedWith.add(pod.id);
+      job.outdated.add(pod.id);
+      pod.harmed = job.harm;
       store.reports.put(pod.id, pod.report());
       renewed.put(pod.id, now);
-      pod.harmed = harm;
-      pod.diesAt = harm == Harm.CRASHES ? pod.startedAt : NEVER;
     }
+    pod.diesAt = pod.harmed == Harm.CRASHES ? pod.startedAt : NEVER;
   }
 
   private void tick() {
@@ -313,126 +396,169 @@ final class SimulatedRestarts {
   }
 
   private void disturbStore() {
-    boolean active = store.purpose == Purpose.STAGES;
     int fault = random.nextInt(600);
-    if (fault == 0 && active) {
-      end(Purpose.ROLLBACK, "aborted");
-    } else if (fault == 1 && active && harm == Harm.NONE) {
-      end(Purpose.NONE, "promoted");
-    } else if (fault == 2) {
+    if (fault == 2) {
       restore();
-    } else if (fault < 6) {
+    } else if (fault > 2 && fault < 6) {
       leaderlessUntil = now + random.nextInt(10_000);
       leaderSees.clear();
-    } else if (fault < 36) {
+    } else if (fault >= 6 && fault < 36) {
       backup = store.copy();
-    } else if (active && fault < (store.run.paused() ? 60 : 37)) {
-      store.run = store.run.withPaused(!store.run.paused());
-      restored = false;
-      version++;
+    } else {
+      List.copyOf(store.jobs).forEach(job -> intervene(job, fault));
+    }
+  }
+
+  private void intervene(Job job, int fault) {
+    if (!job.isActive()) {
+      if (fault == 0 && job.run.restartsAfterWrite()) {
+        job.purpose = Purpose.NONE;
+        job.version = ++versions;
+      }
+    } else if (fault == 0) {
+      end(job, Purpose.STORED_VALUES, "aborted");
+    } else if (fault == 1 && job.harm == Harm.NONE) {
+      end(job, Purpose.NONE, "promoted");
+    } else if (fault < (job.run.paused() ? 60 : 37)) {
+      job.run = job.run.withPaused(!job.run.paused());
+      job.restored = false;
+      job.version = ++versions;
     }
   }
 
   private void restore() {
     store = backup.copy();
-    store.run = store.run.withPaused(true).with(store.run.turn().withRestored(true));
+    for (Job job : store.jobs) {
+      job.run = job.run.withPaused(true).with(job.run.turn().withRestored(true));
+      job.restored = true;
+      job.version = ++versions;
+    }
     store.reports.keySet().forEach(id -> renewed.put(id, now));
     pods.forEach(Pod::reconnect);
     leaderSees.clear();
-    restored = true;
     // The store has lost its latest turn. Whoever resumes the rollout accepts the instances it has.
     lastExit = Optional.empty();
-    version++;
   }
 
-  private long seenFor(Object fact) {
-    return now - leaderSees.computeIfAbsent(fact, first -> now);
+  private long seenFor(Object... fact) {
+    return now - leaderSees.computeIfAbsent(List.of(fact), first -> now);
   }
 
-  private void lead() {
+  private void lead(Job job) {
     if (now < leaderlessUntil) {
       return;
     }
-    if (store.run.absent(reports()) == 0) {
-      leaderSees.remove("absent");
+    String id = job.run.id();
+    if (job.run.absent(reports()) == 0) {
+      leaderSees.remove(List.of(id, "absent"));
     }
+    List<RestartQueue.Entry> others =
+        store.jobs.stream().filter(one -> !one.equals(job)).map(Job::entry).toList();
     Step step =
         new Restarts(
-                store.run,
+                job.run,
                 reports(),
                 store.assigned,
                 new Restarts.Inputs(
                     "more",
-                    store.purpose,
-                    List.copyOf(store.requests.values()),
-                    store.startedWith,
-                    Set.of()),
-                new Progression.Elapsed(seenFor(version), this::seenFor, seenFor("absent")))
-            .next(seenFor(store.purpose + " " + store.run.turn().number()));
+                    job.purpose,
+                    List.copyOf(job.requests.values()),
+                    job.outdated,
+                    Set.of(),
+                    RestartQueue.ahead(job.entry(), others).map(RestartQueue.Entry::name)),
+                new Progression.Elapsed(
+                    seenFor(id, job.version), this::seenFor, seenFor(id, "absent")))
+            .next(seenFor(id, job.purpose, job.run.turn().number()));
     if (step instanceof Step.Wait) {
       return;
     }
-    long decidedOn = version;
+    long decidedOn = job.version;
+    long dequeuesSeen = dequeues;
     Set<String> known = Set.copyOf(store.reports.keySet());
     long delay = !calm && random.nextInt(10) == 0 ? random.nextInt(8_000) : 0;
     pending.add(
         new Later(
             now + delay,
             () -> {
-              if (version == decidedOn) {
-                commit(step, known);
+              boolean overtaken = step instanceof Step.Dequeue && dequeues != dequeuesSeen;
+              if (store.jobs.contains(job) && job.version == decidedOn && !overtaken) {
+                commit(job, step, known);
               }
             }));
   }
 
-  private void commit(Step step, Set<String> known) {
-    version++;
+  private void commit(Job job, Step step, Set<String> known) {
+    job.version = ++versions;
     if (step instanceof Step.Restart restart) {
-      store.run = store.run.with(restart.turn());
-      restart.deleted().forEach(one -> store.requests.remove(one.instance()));
-      restart.written().forEach(one -> store.requests.put(one.instance(), one));
+      job.run = job.run.with(restart.turn());
+      restart.deleted().forEach(one -> job.requests.remove(one.instance()));
+      restart.written().forEach(one -> job.requests.put(one.instance(), one));
       if (restart.written().stream().anyMatch(RestartRequest::isExit)) {
         assertFalse(
-            store.purpose == Purpose.NONE
-                || (store.purpose == Purpose.STAGES && store.run.paused()),
-            "a paused or completed rollout asked for an exit");
+            job.purpose == Purpose.NONE || (job.isActive() && job.run.paused()),
+            "a paused, stopped or completed rollout asked for an exit");
         knownAtRequest = known;
       } else if (!restart.written().isEmpty()) {
         checkedAt = now;
       }
+    } else if (step instanceof Step.Dequeue dequeue) {
+      job.run = dequeue.run();
+      dequeues++;
     } else if (step instanceof Step.Proceed proceed) {
-      store.run = proceed.run();
+      job.run = proceed.run();
       proceed.released().forEach(one -> store.assigned.remove(one.id()));
     } else if (step instanceof Step.RollBack back) {
-      end(Purpose.ROLLBACK, back.reason());
+      end(job, Purpose.STORED_VALUES, back.reason());
     } else if (step instanceof Step.EndRestarts end) {
-      store.run = store.run.with(store.run.turn().ended());
-      store.requests.clear();
-      events.add(end.failure());
-      // Whoever starts a rollout after a reported failure accepts the instances that are left.
+      store.jobs.remove(job);
+      events.add(end.failure().isEmpty() ? "" : job.kind + ": " + end.failure());
+      // Whoever goes on after a reported failure accepts the instances that are left.
       lastExit = lastExit.filter(one -> end.failure().isEmpty());
+      if (calm) {
+        checkOutcome(job);
+      }
     } else {
-      end(Purpose.NONE, "completed");
+      end(job, Purpose.NONE, "completed");
     }
   }
 
-  private void end(Purpose next, String reason) {
-    store.purpose = next;
+  private void end(Job job, Purpose next, String reason) {
+    job.purpose = next;
+    job.version = ++versions;
     store.assigned.clear();
     events.add(reason);
-    version++;
+    if (next == Purpose.NONE && random.nextInt(3) > 0) {
+      undoLater();
+    }
   }
 
-  private void checkExit(Pod pod) {
-    assertFalse(restored, "a restore caused an exit");
-    boolean undoes = store.startedWith.contains(pod.id);
-    assertTrue(!undoes || store.purpose == Purpose.ROLLBACK, "a stage restarted its own canary");
-    if (undoes) {
+  /**
+   * Without faults, exactly the harmless changes reach all instances, and all others are undone.
+   */
+  private void checkOutcome(Job job) {
+    boolean stays = job.harm == Harm.NONE && !job.run.restartsAfterWrite();
+    assertEquals(stays ? Purpose.NONE : Purpose.STORED_VALUES, job.purpose, events::toString);
+    // One that is still queued has ended because another one is restarting its last instance.
+    assertTrue(
+        pods.stream()
+            .filter(one -> !job.run.isQueued() || one.isReady())
+            .allMatch(one -> one.isReady() && job.outdated.contains(one.id) == stays),
+        () -> "an instance is not ready, or has the wrong value: " + events);
+  }
+
+  private void checkExit(Job job, Pod pod) {
+    assertFalse(job.restored, "a restore caused an exit");
+    boolean undoes = job.outdated.contains(pod.id);
+    if (job.run.restartsAfterWrite()) {
+      assertTrue(undoes, "an instance with the stored values exited");
+      events.add("exit for " + job.kind);
+    } else if (undoes) {
+      assertEquals(Purpose.STORED_VALUES, job.purpose, "a stage restarted its own canary");
       events.add(pod.isStarting() ? "exit while starting" : "exit for a rollback");
     }
     // No protocol can see a failure that follows the check.
     if (pod.isReady() && !wasReady(pod.profile, checkedAt, one -> !one.equals(pod))) {
-      assertEquals(Run.Exits.ANY, store.run.options().exits(), "the last ready instance exited");
+      assertEquals(Run.Exits.ANY, job.run.options().exits(), "the last ready instance exited");
       events.add("exit of the last");
     }
     if (lastExit.isPresent()) {

@@ -1,0 +1,57 @@
+package io.holdfast.server.rollout.api;
+
+import static com.google.common.base.Strings.nullToEmpty;
+
+import io.holdfast.api.holdfastpb.RolloutRestartRequest;
+import io.holdfast.api.holdfastpb.RolloutsGrpc;
+import io.holdfast.server.rest.http.ContentTypes;
+import io.holdfast.server.rest.http.Exchange;
+import jakarta.enterprise.context.RequestScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.media.Content;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
+
+/** Restarts instances without a change. */
+@Path("/restarts")
+@RequestScoped
+public class RestartsResource {
+  /** The response to a request for restarts. */
+  public record RequestedRestarts(
+      @Schema(description = "Shows their progress. Absent if no instance waits for a restart.")
+          Rollout rollout) {}
+
+  @Inject Exchange exchange;
+
+  @POST
+  @Consumes(ContentTypes.JSON)
+  @Operation(
+      operationId = "restartInstances",
+      summary = "Restart the instances that wait for a restart",
+      description =
+          "The leader restarts them one at a time, and stops at the first that does not come back."
+              + " The response does not wait for that.")
+  @RequestBody(
+      required = true,
+      content = @Content(schema = @Schema(implementation = Requests.RestartOptions.class)))
+  public CompletionStage<RequestedRestarts> restart(byte[] body) {
+    Requests.RestartOptions options = Requests.read(body, Requests.RestartOptions.class);
+    RolloutRestartRequest request =
+        RolloutRestartRequest.newBuilder()
+            .setLayer(nullToEmpty(options.layer()))
+            .setAllowDowntime(options.allowDowntime())
+            .setStartTimeoutMillis(
+                Requests.millis("startTimeoutSeconds", options.startTimeoutSeconds()))
+            .build();
+    return exchange
+        .call(RolloutsGrpc.getRestartMethod(), request)
+        .thenApply(
+            done ->
+                new RequestedRestarts(done.hasRollout() ? Rollout.of(done.getRollout()) : null));
+  }
+}

@@ -1,0 +1,224 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.Feature;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.usecase.OutdatedInstances;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.ChangeCodec;
+import io.holdfast.server.rollout.Draft;
+import io.holdfast.server.rollout.Rejection;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.Signature;
+import io.holdfast.server.rollout.Texts;
+import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.rollout.machine.Restarts;
+import io.holdfast.server.rollout.machine.Run;
+import io.holdfast.server.service.Requester;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Begins the restarts that give instances the stored values: after a revert, and on request. Each
+ * is for the instances that run at its beginning, so it ends.
+ */
+record Restarting(StepRunner steps, RolloutReader reader) {
+  private static final int MESSAGE_CHARS_MAX = 1_000;
+  private static final int NAME_DIGITS = 8;
+
+  /** Returns the options of the run that reverts a rollout, and restarts its instances again. */
+  Run.Options optionsForRevert(Rollout done) {
+    Run.Options options = done.run().options();
+    if (!options.restart() || !new AutomaticRestarts(steps, reader).hasQueue()) {
+      return Run.Options.NONE;
+    }
+    Run.Exits exits = done.run().isAutomatic() ? options.exits() : Run.Exits.EXCEPT_LAST_READY;
+    return new Run.Options(true, false, options.startTimeoutMillis(), exits);
+  }
+
+  /** Notes the instances of a rollout that is written at once, and queues their restarts. */
+  Rollout afterWrite(Rollout completed, Transaction transaction) {
+    return completed.run().restartsAfterWrite()
+        ? queued(completed, Participants.of(reader, completed).unchosen(), transaction)
+        : completed;
+  }
+
+  private static Rollout queued(Rollout completed, List<Instance> all, Transaction transaction) {
+    transaction.awaitRestart(completed.draft(), all);
+    Run run = completed.run();
+    boolean any = run.isAutomatic() && all.stream().anyMatch(Restarting::mayExit);
+    return completed.at(
+        run.with(any ? run.turn().queued() : run.turn().ended()), completed.updatedMillis());
+  }
+
+  /** The first report of a starting instance does not say yet whether it can exit. */
+  private static boolean mayExit(Instance instance) {
+    return Restarts.canExit(instance) || instance.starting();
+  }
+
+  /**
+   * Restarts the instances of a layer that wait for it. That needs no approval, because they get
+   * only stored values. The result is empty if none waits.
+   */
+  StepRunner.Attempt<Optional<Rollout>> request(
+      Requester who, String layer, Run.Options options, OutdatedInstances states) {
+    ApplicationKeys place = RolloutKeys.parseTarget(layer);
+    Permissions permissions = steps.permissions(who.caller());
+    permissions.auth().checkKeys(who.caller(), KeyRange.prefix(layer), AccessKind.READ);
+    permissions.auth().checkKeys(who.caller(), KeyRange.prefix(layer), AccessKind.WRITE);
+    steps.commands().levels().require(Feature.QUEUED_RESTARTS);
+    long now = steps.nowMillis();
+    Signature signature = Signature.of(permissions.auth(), who.caller());
+    Rollout restart =
+        withoutChanges(
+            place.withoutProfile(),
+            List.of(layer),
+            List.of(),
+            Texts.shortened(who.annotation().message(), MESSAGE_CHARS_MAX),
+            new Rollout.Start(permissions.user(), now, false, false, signature),
+            Run.of(steps.newId(), List.of(), 0, options));
+    List<Instance> reporting = reader.instances(restart);
+    AwaitedRestarts.Found waiting =
+        new AwaitedRestarts(steps, reader, states).toRestart(restart, reporting);
+    if (reporting.isEmpty()) {
+      who.notes()
+          .accept(
+              "accepted, but no running instance reports that it reads " + Texts.shortened(layer));
+    }
+    if (waiting.count() == 0) {
+      return steps.nothing(reader, Optional.empty());
+    }
+    List<Instance> able = waiting.eligible().stream().filter(Restarting::mayExit).toList();
+    requirePossible(able, reporting, options);
+    Optional<Rollout> same = alreadyRestarting(restart, able).filter(permissions::maySee);
+    if (same.isPresent()) {
+      return steps.nothing(reader, same);
+    }
+    Transaction transaction = new Transaction(reader);
+    Rollout stored = queued(restart, waiting.eligible(), transaction);
+    store(stored, transaction);
+    new Drafts(steps).expire(reader, permissions, stored, Set.of(), transaction);
+    return steps.write(permissions.elevated(who, false), transaction, Optional.of(stored));
+  }
+
+  private static void requirePossible(
+      List<Instance> able, List<Instance> reporting, Run.Options options) {
+    if (able.isEmpty()) {
+      throw new StoreException(
+          EtcdError.ROLLOUT_STATE,
+          "no instance that waits for a restart has holdfast.config.restart=exit; restart them yourself");
+    }
+    if (options.exits() != Run.Exits.ANY && Restarts.alone(reporting).containsAll(able)) {
+      throw AutomaticRestarts.alone();
+    }
+  }
+
+  /** A repeated request must not stop another instance after the first request has failed. */
+  private Optional<Rollout> alreadyRestarting(Rollout restart, List<Instance> able) {
+    List<String> ids = able.stream().map(Instance::id).toList();
+    return new AutomaticRestarts(steps, reader)
+        .rivals(restart, able).stream()
+            .filter(one -> one.isRestarting() && !one.run().turn().restored())
+            .filter(one -> AutomaticRestarts.purposeOf(one) == Restarts.Purpose.STORED_VALUES)
+            .filter(
+                one ->
+                    one.run().options().exits() == Run.Exits.ANY
+                        || restart.run().options().exits() != Run.Exits.ANY)
+            .filter(one -> reader.outdatedBy(one).containsAll(ids))
+            .findFirst();
+  }
+
+  /**
+   * Moves the restarts of an ended rollout into a record of their own, so that the rollout can be
+   * started again or replaced. Returns that record, if there are such restarts.
+   */
+  Optional<Rollout> detach(Rollout ended, Transaction transaction) {
+    if (!ended.isRestarting()) {
+      return Optional.empty();
+    }
+    if (!new AutomaticRestarts(steps, reader).hasQueue()) {
+      AutomaticRestarts.requireEnded(ended);
+    }
+    Rollout rest =
+        withoutChanges(
+            ended.place(),
+            ended.draft().layers(),
+            ended.draft().reached(),
+            "The remaining restarts of " + ended.title(),
+            new Rollout.Start(
+                ended.start().user(),
+                ended.start().millis(),
+                false,
+                false,
+                ended.start().signature()),
+            ended.run().withoutStages());
+    if (AutomaticRestarts.purposeOf(ended) == Restarts.Purpose.STORED_VALUES) {
+      Set<String> outdated = reader.outdatedBy(ended);
+      transaction.awaitRestart(
+          rest.draft(),
+          reader.instances(ended).stream().filter(one -> outdated.contains(one.id())).toList());
+    }
+    store(rest, transaction);
+    return Optional.of(rest);
+  }
+
+  /** An exit that was already requested still happens, and its replacement is awaited. */
+  StepRunner.Attempt<Rollout> stop(Permissions permissions, Stored stored, String detail) {
+    Rollout rollout = stored.rollout();
+    if (!rollout.reason().isEmpty()) {
+      return steps.nothing(reader, rollout);
+    }
+    String reason = "its restarts were stopped" + permissions.by() + detail;
+    Rollout stopped = rollout.ended(rollout.state(), reason, rollout.updatedMillis());
+    return steps
+        .withReserve()
+        .write(
+            permissions.elevated(false),
+            new Transaction(reader).store(stopped, stored.modRevision()),
+            stopped);
+  }
+
+  private Rollout withoutChanges(
+      ApplicationKeys target,
+      List<String> layers,
+      List<String> reached,
+      String message,
+      Rollout.Start start,
+      Run run) {
+    String id = steps.newId();
+    long now = steps.nowMillis();
+    Draft draft =
+        new Draft(
+            id,
+            message,
+            start.user(),
+            start.signature().subject(),
+            now,
+            0,
+            0,
+            1,
+            layers,
+            reached,
+            "",
+            List.of(),
+            Signature.NONE,
+            Rejection.NONE);
+    return Rollout.of("restart-" + id.substring(0, NAME_DIGITS), target, draft)
+        .started(start, run)
+        .ended(Rollout.State.COMPLETED, "", now);
+  }
+
+  private static void store(Rollout restart, Transaction transaction) {
+    transaction
+        .storeParts(restart.draft().id(), ChangeCodec.encodeInParts(List.of()))
+        .markCompleted(restart.draft())
+        .store(restart, 0);
+  }
+}
