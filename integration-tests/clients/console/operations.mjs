@@ -2,7 +2,10 @@
 import assert from 'node:assert/strict';
 import {execFile} from 'node:child_process';
 import {promisify} from 'node:util';
-import {PASSWORD, button, call, confirm, dialog, entries, link, lookAtBothSizes, main, open, page, play, put, see, send, signIn, textbox, turnUsersOn} from './visitor.mjs';
+import {
+  PASSWORD, addUser, become, button, call, confirm, dialog, entries, link, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox,
+  turnUsersOn,
+} from './visitor.mjs';
 
 const get = async path => (await send('GET', `/api/v1/${path}`)).json();
 
@@ -30,6 +33,13 @@ async function fill() {
     await put(`config/shop,${key}`, value);
   }
   await put('config/shop,prod/region', 'eu', {'Holdfast-Emergency': 'true'});
+}
+
+/** Uses only the keyboard. */
+async function skipApproval(reason) {
+  await dialog.getByLabel('Emergency').press('Space');
+  await page.keyboard.type(reason);
+  await page.keyboard.press('Enter');
 }
 
 const inConsole = {};
@@ -104,5 +114,39 @@ await play({
     assert.deepEqual(await state(), inConsole.promoted);
     await holdfast('application', 'delete', 'shop', '--yes', '--emergency');
     assert.deepEqual(await state(), inConsole.deleted);
+  },
+
+  async 'a user who is only on call publishes and undoes alone, with a reason'() {
+    await holdfast('application', 'create', 'till', '--require-approval=prod');
+    await holdfast('draft', 'create', 'big', '--application=till', '--profile=prod', '--set=size=8');
+    await addUser('olga', 'till-on-call');
+    await become('olga');
+    await open('rollout/big');
+    await button('Start').click();
+    await skipApproval('Nobody answers');
+    await see('Approval skipped by olga: Nobody answers', main);
+
+    await button('Revert').click();
+    await dialog.getByLabel('Emergency').check();
+    await button('Revert', dialog).click();
+    await lookAtBothSizes('operations-skip');
+    assert.equal((await stored('config/till,prod/')).size, '8');
+    await textbox('Reason for skipping').fill('R&D reports errors');
+    await confirm('Revert');
+    await see('Approval skipped by olga: R&D reports errors', main);
+    await lookAtBothSizes('operations-skipped');
+    assert.equal((await stored('config/till,prod/')).size, undefined);
+
+    await open('history-of/config/till');
+    await see('approval skipped by olga', main);
+    await button(/^Undo revision/).first().click();
+    await button('Request approval').waitFor();
+    await dialog.getByLabel('Emergency').check();
+    await button('Undo', dialog).waitFor();
+    await page.keyboard.type('The errors had another cause');
+    await lookAtBothSizes('operations-skip-review');
+    await confirm('Undo');
+    await see(/^Undo revision \d+; The errors had another cause$/, main);
+    assert.equal((await stored('config/till,prod/')).size, '8');
   },
 });

@@ -124,6 +124,9 @@ public record Rollout(
   /** Who has rejected a draft, why and when. */
   public record Rejection(String user, String message, Instant time) {}
 
+  /** Who has skipped a required approval, and why. The reason may be empty. */
+  public record Skip(String user, String reason) {}
+
   /** One stage, with a selector such as {@code 1}, {@code 50%} or {@code zone=a}. */
   public record Stage(String selector, Duration bake) {}
 
@@ -135,6 +138,7 @@ public record Rollout(
    * @param baked of the current stage
    * @param chosen the number of instances that all stages so far have chosen
    * @param reason why it was rolled back, or who promoted it early
+   * @param approvalSkipped present if it was started or promoted without a required approval
    */
   public record Run(
       List<Stage> stages,
@@ -147,7 +151,36 @@ public record Rollout(
       Optional<Instant> ended,
       Optional<String> reason,
       boolean restart,
-      boolean requireTried) {
+      boolean requireTried,
+      Optional<Skip> approvalSkipped) {
+    /** Creates one that has skipped no approval. */
+    public Run(
+        List<Stage> stages,
+        int stage,
+        Phase phase,
+        Duration baked,
+        int chosen,
+        Optional<String> startedBy,
+        Instant started,
+        Optional<Instant> ended,
+        Optional<String> reason,
+        boolean restart,
+        boolean requireTried) {
+      this(
+          stages,
+          stage,
+          phase,
+          baked,
+          chosen,
+          startedBy,
+          started,
+          ended,
+          reason,
+          restart,
+          requireTried,
+          Optional.empty());
+    }
+
     /** Creates one without the options of {@link Plan}. */
     public Run(
         List<Stage> stages,

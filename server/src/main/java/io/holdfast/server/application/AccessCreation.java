@@ -15,6 +15,7 @@ import io.holdfast.server.input.ApplicationGrant;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationStep;
+import io.holdfast.server.member.usecase.OnCall;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.AuthService;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,30 @@ record AccessCreation(
     Map<String, ApplicationGrant> grants = layout.grants();
     layout.permissions().forEach((name, wanted) -> addRole(name, grants.get(name), wanted));
     creation.note("The roles are " + String.join(", ", grants.keySet()) + ".");
+    addOnCallRole(layout);
+  }
+
+  /** The users of another role with that name must not gain the permission to skip approvals. */
+  private void addOnCallRole(Layout layout) {
+    String name = layout.onCallRole();
+    Map<String, AccessKind> wanted = layout.onCallPermissions();
+    Role existing = auth.roles().get(name);
+    if (existing == null
+        || OnCall.applicationsOf(existing.permissions()).contains(layout.keys())
+        || isUnfinished(existing, wanted)) {
+      complete(name, wanted);
+      creation.note("Users with the role " + name + " may skip an approval, with a reason.");
+    } else {
+      creation
+          .findings()
+          .warn(
+              "the role "
+                  + name
+                  + " already exists, and is left as it is; to let its users skip approvals, run"
+                  + (" holdfast role grant-permission " + name + " write ")
+                  + OnCall.prefixOf(layout.keys())
+                  + " --prefix, and repeat the creation");
+    }
   }
 
   private void addRole(String name, ApplicationGrant grant, Map<String, AccessKind> wanted) {
@@ -53,6 +78,11 @@ record AccessCreation(
               "Choose another name. To use that role, run holdfast role grant-application for it"
                   + " first.");
     }
+    complete(name, wanted);
+  }
+
+  private void complete(String name, Map<String, AccessKind> wanted) {
+    Optional<Role> existing = Optional.ofNullable(auth.roles().get(name));
     List<Permission> missing = missing(existing.map(Role::permissions).orElse(List.of()), wanted);
     ApplicationStep grantAll =
         who ->
@@ -96,7 +126,11 @@ record AccessCreation(
         new ApplicationGrant(
             grant.kind(), grant.root(), grant.application(), grant.profiles().subList(0, 1));
     return missing(role.permissions(), Layout.permissionsOf(first)).isEmpty()
-        || (missing(List.of(), wanted).containsAll(role.permissions()) && !isHeld(role));
+        || isUnfinished(role, wanted);
+  }
+
+  private boolean isUnfinished(Role role, Map<String, AccessKind> wanted) {
+    return missing(List.of(), wanted).containsAll(role.permissions()) && !isHeld(role);
   }
 
   private boolean isHeld(Role role) {

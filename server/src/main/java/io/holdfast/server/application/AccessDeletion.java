@@ -17,6 +17,7 @@ import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ApplicationDeletion.Stage;
 import io.holdfast.server.member.usecase.ApplicationStep;
+import io.holdfast.server.member.usecase.OnCall;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.AuthService;
@@ -87,6 +88,7 @@ final class AccessDeletion {
     List<String> prefixes = new ArrayList<>(keys.ownPrefixes());
     keys.ownPrefixes().forEach(own -> prefixes.add(SchemaKey.PREFIX + own));
     prefixes.add(coordination.own());
+    prefixes.add(OnCall.prefixOf(keys));
     role.permissions().stream()
         .map(AccessDeletion::start)
         .filter(coordination::isInstance)

@@ -11,6 +11,7 @@ import io.holdfast.server.auth.Role;
 import io.holdfast.server.auth.User;
 import io.holdfast.server.input.ApplicationGrant;
 import io.holdfast.server.input.ApplicationGrant.Kind;
+import io.holdfast.server.member.usecase.OnCall;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.reserved.RecordKeys;
 import java.util.ArrayList;
@@ -121,6 +122,17 @@ record Layout(ApplicationKeys keys, List<List<String>> groups) {
 
   String role(String profile, Kind kind) {
     return user(profile) + "-" + kind.name().toLowerCase(Locale.ROOT) + "s";
+  }
+
+  String onCallRole() {
+    return user("") + "-on-call";
+  }
+
+  /** Those of the editors, and the one to skip the application's approvals. */
+  SortedMap<String, AccessKind> onCallPermissions() {
+    SortedMap<String, AccessKind> all = new TreeMap<>(permissions().get(role("", Kind.EDITOR)));
+    all.put(OnCall.prefixOf(keys), AccessKind.WRITE);
+    return all;
   }
 
   String user(String profile) {

@@ -4,12 +4,14 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.rollout.machine.Findings;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Turn;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -47,10 +49,27 @@ public record Rollout(
    * Who started it.
    *
    * @param overridesSchema whether the promotion may violate a schema
-   * @param emergency whether it was started without a required approval
+   * @param emergency whether it was started or promoted without a required approval
+   * @param skip who did that and why; see {@link Rollout#skippedApproval}
    */
   public record Start(
-      String user, long millis, boolean overridesSchema, boolean emergency, Signature signature) {}
+      String user,
+      long millis,
+      boolean overridesSchema,
+      boolean emergency,
+      Signature signature,
+      SkippedApproval skip) {
+    static final SkippedApproval NO_SKIP = new SkippedApproval("", "");
+
+    public Start(
+        String user, long millis, boolean overridesSchema, boolean emergency, Signature signature) {
+      this(user, millis, overridesSchema, emergency, signature, NO_SKIP);
+    }
+
+    public Start skipping(SkippedApproval by) {
+      return new Start(user, millis, overridesSchema, true, signature, by);
+    }
+  }
 
   public static Rollout of(String name, ApplicationKeys target, Draft draft) {
     return new Rollout(
@@ -142,6 +161,29 @@ public record Rollout(
 
   public Rollout with(Draft approved) {
     return new Rollout(name, target, approved, state, start, run, updatedMillis, reason, findings);
+  }
+
+  /** For one in progress whose approval no longer counts. */
+  public Rollout skipping(SkippedApproval by) {
+    return new Rollout(
+        name,
+        target,
+        draft.withoutApproval(),
+        state,
+        start.skipping(by),
+        run,
+        updatedMillis,
+        reason,
+        findings);
+  }
+
+  /** Of its latest run. A record that an earlier release wrote last has no reason. */
+  public Optional<SkippedApproval> skippedApproval() {
+    return Optional.of(start.skip())
+        .filter(any -> start.emergency() && state != State.DRAFT)
+        .map(
+            skip ->
+                skip.user().isEmpty() ? new SkippedApproval(start.user(), skip.reason()) : skip);
   }
 
   public Rollout with(Findings found) {

@@ -134,6 +134,7 @@ public final class RolloutJson {
       addDefault(tree.at("/rollout/draft"), "approval", Signature.NONE);
       addDefault(tree.at("/rollout/draft"), "rejection", Rejection.NONE);
       addDefault(tree.at("/rollout/start"), "signature", Signature.NONE);
+      addDefault(tree.at("/rollout/start"), "skip", Rollout.Start.NO_SKIP);
       addDefault(tree.at("/rollout/draft"), "authorSubject", "");
       addDefault(tree.at("/rollout/draft"), "reached", List.of());
       addDefault(tree.at("/rollout/draft/approval"), "subject", "");

@@ -65,6 +65,16 @@ class RolloutJsonTest {
   }
 
   @Test
+  void anEmergencyOfAnEarlierReleaseNamesItsStarter() {
+    assertTrue(read(EARLIER).skippedApproval().isEmpty());
+    String skipped =
+        EARLIER
+            .replace("\"start\":{\"user\":\"\"", "\"start\":{\"user\":\"root\"")
+            .replace("\"emergency\":false", "\"emergency\":true");
+    assertEquals("root", read(skipped).skippedApproval().orElseThrow().user());
+  }
+
+  @Test
   void anAuthorWithoutASubjectIsComparedByNameInAnyCase() {
     Identity author =
         read(EARLIER.replace("\"author\":\"\"", "\"author\":\"oidc:ann\"")).draft().writtenBy();

@@ -164,6 +164,13 @@ public final class AuthState {
         .anyMatch(role -> role.name().equals(roleName));
   }
 
+  /** The permissions of a caller's roles, of those that they include, and of guests. */
+  public List<Permission> permissionsOf(Caller caller) {
+    List<String> names = new ArrayList<>(ofAll);
+    names.addAll(rolesOf(caller));
+    return graph.withIncluded(names).stream().flatMap(role -> role.permissions().stream()).toList();
+  }
+
   /** Without what they include; none for who is no user here and brings none along. */
   private List<String> rolesOf(Caller caller) {
     if (!(caller instanceof Caller.SignedIn known)) {

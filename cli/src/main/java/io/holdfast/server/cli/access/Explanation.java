@@ -189,8 +189,10 @@ record Explanation(Access access, Action action) {
     String grant = "An administrator can grant it: holdfast role grant-privilege ROLE ";
     return switch (failure.reason()) {
       case SCHEMA_OVERRIDE_DENIED -> grant + "override-schema";
-      case EMERGENCY_DENIED -> grant + "emergency-write";
-      case APPROVAL_REQUIRED -> "Another user approves a draft with holdfast draft approve.";
+      case EMERGENCY_DENIED ->
+          grant + "emergency-write. For one application, its role APPLICATION-on-call is enough.";
+      case APPROVAL_REQUIRED ->
+          "Another user approves a draft with holdfast draft approve. If you are on call, skip that with --emergency -m REASON.";
       case TENANT_QUOTA -> "Run holdfast tenant list to see the tenant's usage and quotas.";
       case ROOT_USER_REQUIRED ->
           "Authentication requires a user root with the root role. Run holdfast auth init to create it.";

@@ -14,8 +14,8 @@ public final class OverrideOption {
   @Option(
       names = "--emergency",
       description =
-          "Write without a required approval. Requires the privilege emergency-write, and is"
-              + " audited.")
+          "Skip a required approval; the history and webhooks show that. Requires the"
+              + " application's on-call role and a reason in -m, or the privilege emergency-write.")
   private boolean emergency;
 
   @Option(

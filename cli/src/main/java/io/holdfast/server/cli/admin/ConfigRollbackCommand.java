@@ -114,7 +114,7 @@ final class ConfigRollbackCommand implements Callable<Integer> {
       try {
         written = apply(rollouts, steps.get(step));
       } catch (HoldfastException refused) {
-        if (refused.reason() != ErrorReason.APPROVAL_REQUIRED) {
+        if (refused.reason() != ErrorReason.APPROVAL_REQUIRED || override.isEmergency()) {
           throw refused;
         }
         return propose(rollouts, rollback, step);

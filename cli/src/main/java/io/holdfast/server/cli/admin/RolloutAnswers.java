@@ -131,6 +131,11 @@ final class RolloutAnswers {
   }
 
   private static void describe(StringBuilder text, Rollout rollout, Rollout.Run run) {
+    run.approvalSkipped()
+        .map(
+            skip ->
+                "skipped by " + skip.user() + (skip.reason().isEmpty() ? "" : ": " + skip.reason()))
+        .ifPresent(skip -> line(text, "approval", skip));
     line(text, "started", run.started() + run.startedBy().map(user -> " by " + user).orElse(""));
     line(
         text,
@@ -280,6 +285,9 @@ final class RolloutAnswers {
       json.put("require_tried", true);
     }
     run.startedBy().ifPresent(user -> json.put("started_by", user));
+    run.approvalSkipped()
+        .map(skip -> JsonText.object("user", skip.user(), "reason", skip.reason()))
+        .ifPresent(skip -> json.put("approval_skipped", skip));
     run.ended().ifPresent(at -> json.put("ended", at));
     run.reason().ifPresent(reason -> json.put("reason", reason));
     return json;

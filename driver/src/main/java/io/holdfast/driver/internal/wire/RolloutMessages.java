@@ -128,7 +128,12 @@ public final class RolloutMessages {
         Optional.of(info.getEndedMillis()).filter(at -> at > 0).map(Instant::ofEpochMilli),
         unlessEmpty(info.getReason()),
         info.getRestart(),
-        info.getRequireTried());
+        info.getRequireTried(),
+        info.hasApprovalSkipped()
+            ? Optional.of(
+                new Rollout.Skip(
+                    info.getApprovalSkipped().getUser(), info.getApprovalSkipped().getReason()))
+            : Optional.empty());
   }
 
   private static Rollout.Instance instance(RolloutInstance instance) {

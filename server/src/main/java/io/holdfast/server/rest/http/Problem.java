@@ -210,7 +210,7 @@ public final class Problem extends RuntimeException {
       case NOT_SUPPORTED_FOR_LEARNER ->
           "This member is a learner. Send the request to a voting member.";
       case EMERGENCY_DENIED ->
-          "Create a draft and have it approved, or ask an administrator for the privilege.";
+          "Create a draft and have it approved, or ask an administrator for the privilege or for the application's on-call role.";
       default -> error.text();
     };
   }

@@ -1,8 +1,10 @@
 package io.holdfast.server.rest.v1;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Permission;
+import io.holdfast.server.member.usecase.OnCall;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.identity.Identities;
 import io.holdfast.server.service.overview.CallerRights;
@@ -31,7 +33,11 @@ public class RightsResource {
       List<Entry.Range> read,
       List<Entry.Range> write,
       @Schema(description = "Absent for an anonymous caller.") String user,
-      @Schema(description = "The admin privileges, such as audit.") List<String> privileges) {}
+      @Schema(description = "The admin privileges, such as audit.") List<String> privileges,
+      @Schema(
+              description =
+                  "The applications, such as config/shop/, whose approvals an on-call role lets the caller skip.")
+          List<String> onCall) {}
 
   @Inject Exchange exchange;
 
@@ -52,7 +58,8 @@ public class RightsResource {
         identity.isAnonymous() ? null : identity.getPrincipal().getName(),
         rights.privileges().stream()
             .map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-'))
-            .toList());
+            .toList(),
+        OnCall.applicationsOf(rights.permissions()).stream().map(ApplicationKeys::target).toList());
   }
 
   private static List<Entry.Range> ranges(CallerRights rights, AccessKind kind) {

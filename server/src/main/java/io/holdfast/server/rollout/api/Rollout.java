@@ -37,6 +37,8 @@ public record Rollout(
                 "Present if the caller may approve or reject it. Only after a get or reject, and in a listing with review.")
         Boolean mayApprove,
     @Schema(description = "Present from a rejection until the next approval.") Rejection rejection,
+    @Schema(description = "Present if its latest run has skipped a required approval.")
+        Skip approvalSkipped,
     List<Stage> stages,
     @Schema(description = "The index of the current or last stage in stages.") Integer stage,
     @Schema(
@@ -111,6 +113,10 @@ public record Rollout(
   @Schema(name = "DraftRejection")
   public record Rejection(String user, String message, @Schema(format = "date-time") String at) {}
 
+  /** Who has skipped the approval, and why. */
+  @Schema(name = "ApprovalSkip")
+  public record Skip(String user, String reason) {}
+
   /** One step of a rollout. */
   @Schema(name = "RolloutStage")
   public record Stage(
@@ -158,6 +164,7 @@ public record Rollout(
                 info.getRejection().getMessage(),
                 time(info.getRejection().getMillis()))
             : null,
+        skip(info),
         info.getStagesList().stream()
             .map(one -> new Stage(one.getSelector(), one.getBakeMillis() / 1000.0))
             .toList(),
@@ -181,6 +188,14 @@ public record Rollout(
         names(info.getStillRunning()),
         names(info.getAwaitingRestart()),
         info.getRestarting() ? true : null);
+  }
+
+  private static Skip skip(RolloutInfo info) {
+    return info.hasApprovalSkipped()
+        ? new Skip(
+            emptyToNull(info.getApprovalSkipped().getUser()),
+            emptyToNull(info.getApprovalSkipped().getReason()))
+        : null;
   }
 
   private static Evidence evidence(PropertyEvidence one) {

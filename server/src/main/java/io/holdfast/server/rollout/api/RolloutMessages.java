@@ -151,6 +151,10 @@ final class RolloutMessages {
             ? info::setAwaitingRestart
             : info::setStillRunning);
     setIfAny(status.restartCandidates(), info::setRestartCandidates);
+    rollout
+        .skippedApproval()
+        .ifPresent(
+            skip -> info.getApprovalSkippedBuilder().setUser(skip.user()).setReason(skip.reason()));
     if (draft.isRejected()) {
       info.getRejectionBuilder()
           .setUser(draft.rejection().user())

@@ -11,8 +11,6 @@ import io.holdfast.server.apply.RequestRules;
 import io.holdfast.server.apply.WriteCost;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.auth.Origin;
-import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.ClientWork;
@@ -35,6 +33,7 @@ import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.approval.DocumentWrite;
+import io.holdfast.server.rollout.approval.WrittenKeys;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Preview.Finding;
 import io.holdfast.server.service.Preview.Kind;
@@ -48,7 +47,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /**
@@ -56,7 +54,6 @@ import java.util.function.Predicate;
  * before they are proposed. Any thread asks; changes are reported on the loop thread.
  */
 public final class ApprovalCheck implements AppliedListener, WriteCheck {
-  private static final System.Logger LOGGER = System.getLogger(ApprovalCheck.class.getName());
   private static final KeyRange RESERVED = KeyRange.prefix(RolloutKeys.PREFIX);
   private static final KeyRange RULES = KeyRange.prefix(RolloutKeys.APPROVAL);
 
@@ -66,7 +63,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
 
   private final Replica replica;
   private final MemberContext member;
-  private final LongAdder emergencies = new LongAdder();
+  private final Emergencies emergencies;
   private final ClientWork work;
   private volatile ApprovalRules rules;
 
@@ -76,6 +73,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   public ApprovalCheck(Replica replica) {
     this.replica = replica;
     this.member = replica.context();
+    this.emergencies = new Emergencies(member);
     this.work = replica.clientWork();
     stateReplaced(member.store());
   }
@@ -128,6 +126,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
       ApprovalRules all,
       List<List<Operation>> branches) {
     Caller caller = request.caller();
+    List<KeyRange> guarded = guardedKeys(request);
     Set<ApprovalRule> covering = new LinkedHashSet<>();
     for (Operation write : Iterables.concat(branches)) {
       KeyRange keys = keysOf(write);
@@ -136,7 +135,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
         preview.add(
             new Finding(
                 Kind.RESERVED_KEY,
-                !skips(request.requester(), preview),
+                !skips(request.requester(), guarded, preview),
                 Key.of(keys.start()).toString(),
                 "",
                 RESERVED_CAUSE));
@@ -147,30 +146,49 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
         .thenAccept(
             verdict -> {
               covering.addAll(verdict.rules());
-              report(request.requester(), covering, true, preview);
+              report(request.requester(), covering, guarded, true, preview);
             });
   }
 
   /** Adds a finding for each rule. It is a warning if nothing is published, or in an emergency. */
-  void report(
-      Requester who, Collection<ApprovalRule> covering, boolean publishes, WritePreview preview) {
+  void report(Requester who, Approval approval, boolean publishes, WritePreview preview) {
+    report(who, approval.rules(), guardedKeys(approval), publishes, preview);
+  }
+
+  private void report(
+      Requester who,
+      Collection<ApprovalRule> covering,
+      List<KeyRange> guarded,
+      boolean publishes,
+      WritePreview preview) {
     for (ApprovalRule rule : covering) {
-      boolean refusal = publishes && !skips(who, preview);
+      boolean refusal = publishes && !skips(who, guarded, preview);
       preview.add(new Finding(Kind.APPROVAL, refusal, rule.prefix(), "", causeOf(rule)));
     }
   }
 
   /** Whether a preview is that of an emergency write. It reports a missing privilege. */
-  private boolean skips(Requester who, WritePreview preview) {
+  private boolean skips(Requester who, List<KeyRange> guarded, WritePreview preview) {
     boolean emergency = who.has(Exemption.EMERGENCY);
-    if (emergency && !mayWriteInEmergency(who.caller())) {
+    if (emergency && !emergencies.maySkip(who.caller(), guarded)) {
       preview.add(Kind.PERMISSION, "", EtcdError.EMERGENCY_DENIED.asException());
     }
     return emergency;
   }
 
-  private boolean mayWriteInEmergency(Caller caller) {
-    return member.applier().auth().hasPrivilege(caller, Privilege.EMERGENCY_WRITE);
+  /** The written keys that are reserved, or that a rule could cover. */
+  private List<KeyRange> guardedKeys(WriteRequest request) {
+    ApprovalRules all = rules();
+    return WrittenKeys.of((Operation) request.command())
+        .filter(keys -> RESERVED.overlaps(keys) || all.concerns(keys))
+        .toList();
+  }
+
+  private static List<KeyRange> guardedKeys(Approval approval) {
+    return approval.changes().stream()
+        .map(change -> KeyRange.single(change.key()))
+        .filter(approval.all()::concerns)
+        .toList();
   }
 
   /**
@@ -240,29 +258,12 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   private WriteRequest despite(WriteRequest request, StoreException refusal) {
-    if (!request.requester().has(Exemption.EMERGENCY)) {
-      throw refusal;
-    }
-    return request.by(inEmergency(request.caller(), refusal.getMessage()));
+    return request.by(emergencies.admitWrite(request.requester(), guardedKeys(request), refusal));
   }
 
-  /**
-   * Returns the caller as the audit log is to record one who skips an approval; throws
-   * EMERGENCY_DENIED.
-   */
-  Caller inEmergency(Caller caller, String despite) {
-    if (!mayWriteInEmergency(caller)) {
-      throw EtcdError.EMERGENCY_DENIED.asException();
-    }
-    emergencies.increment();
-    LOGGER.log(
-        System.Logger.Level.WARNING,
-        "emergency write by " + caller.describe() + ", despite: " + despite);
-    Origin origin = caller.origin();
-    return origin.equals(Origin.UNKNOWN)
-        ? caller
-        : caller.from(
-            new Origin(origin.address(), origin.call() + "+emergency", origin.timeMillis()));
+  /** Lets a draft go without its approval, or throws; see {@link Emergencies#admit}. */
+  Caller despite(Requester who, Approval approval, StoreException refusal) {
+    return emergencies.admit(who, guardedKeys(approval), refusal);
   }
 
   ApprovalRules rules() {
@@ -302,7 +303,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   long emergenciesTotal() {
-    return emergencies.sum();
+    return emergencies.total();
   }
 
   private static boolean concerns(ApprovalRules all, Operation write) {

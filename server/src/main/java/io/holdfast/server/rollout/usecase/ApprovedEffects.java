@@ -7,6 +7,7 @@ import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
@@ -138,7 +139,8 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
               entry -> {
                 if (entry.firstRevision() > created
                     && entry.user().equals(user)
-                    && entry.annotation().origin().isEmpty()) {
+                    && (entry.annotation().origin().isEmpty()
+                        || SkippedApproval.isDirect(entry.annotation()))) {
                   own.add(entry);
                 }
               });

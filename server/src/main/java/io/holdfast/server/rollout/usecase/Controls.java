@@ -85,9 +85,9 @@ record Controls(StepRunner steps) {
     Requester elevated = permissions.elevated(who, override);
     long now = steps.nowMillis();
     Signature signature = Signature.of(permissions.auth(), who.caller());
+    Rollout.Start start = new Rollout.Start(permissions.user(), now, override, false, signature);
     Rollout started =
-        draft.started(
-            new Rollout.Start(permissions.user(), now, override, emergency, signature), run);
+        draft.started(emergency ? start.skipping(Emergencies.skipOf(who)) : start, run);
     Transaction transaction = stages.isEmpty() ? writing : new Transaction(reader);
     transaction.underRulesOf(approval.rulesRevision());
     transaction.onlyIf(approval.effects().unchanged(draft, verdict.layers()));
@@ -202,10 +202,10 @@ record Controls(StepRunner steps) {
             + (approver.isEmpty() || outdated
                 ? ""
                 : "; the approval by " + Texts.shortened(approver) + " no longer counts");
-    if (!who.has(Exemption.EMERGENCY)) {
-      throw new StoreException(EtcdError.APPROVAL_REQUIRED, detail);
-    }
-    return steps.permissions(steps.gate().inEmergency(who.caller(), detail));
+    return steps.permissions(
+        steps
+            .gate()
+            .despite(who, approval, new StoreException(EtcdError.APPROVAL_REQUIRED, detail)));
   }
 
   private static long timeout(String which, long millis, long defaultMillis) {
@@ -325,7 +325,7 @@ record Controls(StepRunner steps) {
     Approval approval = steps.approval(reader, changes);
     if (approval.isMissingSinceStart(permissions.auth(), rollout)) {
       permissions = withoutApproval(who, rollout, approval);
-      stored = new Stored(rollout.with(rollout.draft().withoutApproval()), stored.modRevision());
+      stored = new Stored(rollout.skipping(Emergencies.skipOf(who)), stored.modRevision());
     }
     boolean override =
         rollout.start().overridesSchema()

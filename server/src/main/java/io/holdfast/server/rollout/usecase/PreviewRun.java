@@ -142,7 +142,7 @@ final class PreviewRun {
       NewDraft draft = withTarget(request.draft().get(), valid);
       List<Change> effective =
           new Drafts(steps).preview(reader, permissions, draft, valid, preview);
-      steps.gate().report(who, steps.approval(reader, effective).rules(), false, preview);
+      steps.gate().report(who, steps.approval(reader, effective), false, preview);
       txn = transaction(preview, store, effective);
     } else {
       Transaction transaction = new Transaction(reader);
@@ -199,7 +199,7 @@ final class PreviewRun {
       preview.add(new Finding(Kind.OTHER, false, "", "", approval.whyOutdated(draft)));
     }
     if (outdated || approval.lacksApprover(permissions.auth(), draft)) {
-      steps.gate().report(who, approval.rules(), true, preview);
+      steps.gate().report(who, approval, true, preview);
     } else if (!approval.effects().besideOthers(draft, approval).same()) {
       preview.add(
           new Finding(Kind.OTHER, !who.has(Exemption.EMERGENCY), "", "", Approval.DISTURBED));

@@ -20,6 +20,7 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.EffectModel;
+import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Draft;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -261,12 +263,17 @@ record StepRunner(
             + rollout.title()
             + (draft.author().isEmpty() ? "" : ", written by " + draft.author())
             + (draft.approver().isEmpty() ? "" : ", approved by " + draft.approver());
-    String own = who.annotation().message();
+    Optional<SkippedApproval> skipped = rollout.skippedApproval();
     String message =
-        own.isEmpty() || draft.message().isEmpty() || own.equals(draft.message())
-            ? (own.isEmpty() ? draft.message() : own)
-            : draft.message() + "; " + own;
-    return who.annotated(new Annotation(0, message, origin));
+        Stream.of(
+                draft.message(),
+                skipped.map(SkippedApproval::reason).orElse(""),
+                who.annotation().message())
+            .filter(text -> !text.isEmpty())
+            .distinct()
+            .collect(Collectors.joining("; "));
+    return who.annotated(
+        new Annotation(0, message, skipped.map(skip -> skip.mark(origin)).orElse(origin)));
   }
 
   private Optional<String> another(RolloutReader reader, Rollout ending) {

@@ -122,7 +122,7 @@ class Review {
   #required = element('div');
   #message = input('message', {placeholder: 'Why this change is needed', maxlength: 1000, spellcheck: 'true'});
   #corrections = NO_CORRECTIONS;
-  #overrides = new Overrides();
+  #overrides;
   #buttons = element('div', {class: 'bar'});
   #cancel = button('Cancel', () => this.box.close());
   #preview = NO_PREVIEW;
@@ -152,6 +152,7 @@ class Review {
     this.#changes = changes.map(change => (mayChange(change) ? change
       : {...change, skipped: true, warning: 'You do not have permission to change this key.'}));
     this.#notes = notes;
+    this.#overrides = new Overrides(this.#changes.filter(mayChange).map(({key}) => key), this.#message);
     this.#overrides.element.addEventListener('change', () => this.#check());
     this.box = dialog(title, this.#content);
     this.box.append(revealSwitch());
@@ -384,7 +385,7 @@ class Review {
   async #write(step) {
     const isWhole = this.#stepKeys === Infinity;
     const obstacle = isWhole && step.length > 1 && this.#preview.findings.some(exceedsRevision) ? 'The changes are too large for one revision.'
-      : await this.#overrides.send(headers => writeAtOnce(step, {...headers, ...api.messageHeader(this.#message.value)}, isWhole));
+      : await this.#overrides.send(headers => writeAtOnce(step, {...api.messageHeader(this.#message.value), ...headers}, isWhole));
     if (!obstacle) {
       const written = new Set(step);
       this.#written += step.length;

@@ -5,7 +5,7 @@ import {OPEN_END, bytesIn, rangeOf, scopeOf, textOf, toWire} from './bytes.js';
 const ROOTS_PER_RANGE_MAX = 200;
 
 /** `roots` are the largest scopes that may be read whole: where the tree, searches and watches begin. */
-export const rights = {usersOn: true, root: false, user: undefined, privileges: [], read: [], write: [], roots: []};
+export const rights = {usersOn: true, root: false, user: undefined, privileges: [], onCall: [], read: [], write: [], roots: []};
 
 function covers(ranges, scope) {
   const {from, to} = rangeOf(scope);
@@ -21,6 +21,13 @@ export const mayCreateIn = prefix => {
   const {from, to} = rangeOf({prefix});
   return rights.write.some(range => range.from < to && from < range.to);
 };
+
+const isOf = (target, key) => key.startsWith(target) || key.startsWith(`${target.slice(0, -1)},`);
+
+/** Whether an on-call role covers all these keys or layers. */
+export const isOnCall = keys => keys.length > 0 && keys.every(key => rights.onCall.some(target => isOf(target, key)));
+
+export const maySkipApproval = keys => rights.privileges.includes('emergency-write') || isOnCall(keys);
 
 export const nameOf = scope => scope.key ?? scope.prefix;
 

@@ -141,6 +141,9 @@ const byAt = (user, instant) => instant && [time(instant), user && ` by ${user}`
 
 const waitingFor = rollout => rollout.waitingFor && element('p', {class: 'prose'}, element('strong', {}, 'Waiting for '), `${rollout.waitingFor}.`);
 
+const skipNotice = ({approvalSkipped: skip}) => skip && element('p', {class: 'notice warn'},
+  element('strong', {}, 'Approval skipped', skip.user && ` by ${skip.user}`), skip.reason && `: ${skip.reason}`);
+
 function summary(rollout, trouble, poll, openedId, shownId) {
   const {name, state, message, reason, conflicts, needsApproval, rejection} = rollout;
   return [
@@ -156,6 +159,7 @@ function summary(rollout, trouble, poll, openedId, shownId) {
     conflicts.length > 0 && problem(element('strong', {}, 'Conflict: '), 'keys have changed since this draft was created, so it cannot start. Create a new draft. ',
       conflicts.slice(0, 3).map((key, at) => [at > 0 && ', ', element('code', {}, shownName(key))]), conflicts.length > 3 && ', …'),
     rejection && problem(element('strong', {}, `Rejected by ${rejection.user}: `), rejection.message),
+    skipNotice(rollout),
     remarks(rollout),
     needsApproval && !rejection && element('p', {class: 'notice warn'}, 'It needs the approval of someone other than its author before it can start.'),
     needsApproval && rollout.draftId !== openedId

@@ -8,7 +8,7 @@ import {needsRestart} from './plan.js';
 import {readPreview} from './preview.js';
 import {restartButtons} from './restart.js';
 import {revise} from './revise.js';
-import {mayCreateIn, mayRead, rights} from './rights.js';
+import {isOnCall, mayCreateIn, mayRead, maySkipApproval, rights} from './rights.js';
 import {applicationOf, draftsChanged, isActive, layersOf, mayWriteAll, referenceOf, restartsAtOnce} from './rollouts.js';
 
 const UNITS = {1: 'seconds', 60: 'minutes', 3600: 'hours'};
@@ -41,7 +41,7 @@ export function actionsFor(rollout, refresh, shownId) {
 
 function ownActions(rollout, action, canStart) {
   const {state, needsApproval, rejection, author, keys, restarting} = rollout;
-  const mayStart = !needsApproval || rights.privileges.includes('emergency-write');
+  const mayStart = !needsApproval || maySkipApproval(layersOf(rollout));
   return [
     state === 'draft' && author === rights.user && action('Revise', () => revise(rollout, pathOf(rollout)), rejection && 'main'),
     canStart && !rejection && mayStart && action(state === 'draft' ? 'Start' : 'Start again', start, !needsApproval && 'main'),
@@ -63,7 +63,7 @@ const reject = rollout => ask(`Reject ${rollout.name}`, 'Reject', data => postRe
 
 async function start(rollout) {
   const alerts = [...new Set((await readAlerts(rollout.layers)).map(({name}) => name))];
-  const overrides = new Overrides();
+  const overrides = new Overrides(layersOf(rollout));
   overrides.offerEmergency(Boolean(rollout.needsApproval));
   const hasCandidates = !restartsAtOnce(rollout) && rollout.instances.some(({state}) => state !== 'ineligible');
   // The rollout's page shows why there is no preview, and a start does not depend on one.
@@ -91,7 +91,7 @@ async function start(rollout) {
 }
 
 function promote(rollout) {
-  const overrides = new Overrides();
+  const overrides = new Overrides(layersOf(rollout));
   return ask(`Promote ${rollout.name}`, 'Promote', () => overrides.send(headers => postReviewed(rollout, 'promote', {}, headers)),
     note('All instances get the changes now. The remaining stages and bake times are skipped.'), overrides.element);
 }
@@ -103,8 +103,8 @@ const stopRestarts = rollout => ask(`Stop the restarts of ${rollout.name}`, 'Sto
   note('No further instance is restarted. The keys keep their values.'), field('Reason (optional)', input('reason')));
 
 export function revert(rollout) {
-  const overrides = new Overrides();
-  overrides.offerEmergency(rollout.approver !== undefined);
+  const overrides = new Overrides(layersOf(rollout));
+  overrides.offerEmergency(Boolean(rollout.approver ?? rollout.approvalSkipped) || isOnCall(layersOf(rollout)));
   return ask(`Revert ${rollout.name}`, 'Revert', async data => {
     const undo = await overrides.send(headers => post(rollout, 'revert', {force: data.has('force'), ...(rollout.restart && !data.has('restart') && {noRestart: true})}, headers));
     location.hash = address('rollout', referenceOf(undo));

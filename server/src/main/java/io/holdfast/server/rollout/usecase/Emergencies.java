@@ -1,0 +1,114 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Origin;
+import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.usecase.OnCall;
+import io.holdfast.server.member.usecase.SkippedApproval;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Requester;
+import io.holdfast.server.undo.Annotation;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
+
+/**
+ * Decides who may skip an approval: a user with the privilege, or one who is on call for the
+ * application and gives a reason. Each method takes the written keys that a rule could cover.
+ */
+final class Emergencies {
+  private static final System.Logger LOGGER = System.getLogger(ApprovalCheck.class.getName());
+
+  /** The command line sends the second text if the user gives no message. */
+  private static final Pattern NO_REASON =
+      Pattern.compile("[\\p{Z}\\p{C}]*|Roll back to revision \\d+");
+
+  private final MemberContext member;
+  private final LongAdder total = new LongAdder();
+
+  Emergencies(MemberContext member) {
+    this.member = member;
+  }
+
+  long total() {
+    return total.sum();
+  }
+
+  boolean maySkip(Caller caller, List<KeyRange> keys) {
+    return hasPrivilege(caller) || isOnCall(caller, keys);
+  }
+
+  private boolean hasPrivilege(Caller caller) {
+    return member.applier().auth().hasPrivilege(caller, Privilege.EMERGENCY_WRITE);
+  }
+
+  private boolean isOnCall(Caller caller, List<KeyRange> keys) {
+    List<KeyRange> own =
+        OnCall.applicationsOf(member.applier().auth().permissionsOf(caller)).stream()
+            .flatMap(application -> application.ownPrefixes().stream())
+            .map(KeyRange::prefix)
+            .toList();
+    return !keys.isEmpty()
+        && keys.stream().allMatch(one -> own.stream().anyMatch(range -> range.containsAll(one)));
+  }
+
+  /** Returns the requester of a write without a draft, with the mark for the history. */
+  Requester admitWrite(Requester who, List<KeyRange> keys, StoreException refusal) {
+    if (who.has(Exemption.EMERGENCY)
+        && !hasPrivilege(who.caller())
+        && isOnCall(who.caller(), keys)
+        && keys.stream()
+            .anyMatch(one -> member.applier().undo().layers().of(one.start()).isEmpty())) {
+      throw new StoreException(
+          EtcdError.APPROVAL_REQUIRED,
+          "these keys have no history that would record a skipped approval; create a draft, and"
+              + " start it with --emergency");
+    }
+    Annotation given = who.annotation();
+    return who.as(admit(who, keys, refusal), who.exemptions())
+        .annotated(
+            new Annotation(
+                given.timeMillis(),
+                given.message(),
+                skipOf(who).mark(given.origin()),
+                given.reserve()));
+  }
+
+  /**
+   * Returns the caller as the audit log is to record one who skips an approval. Throws the refusal
+   * unless the request asks for that, EMERGENCY_DENIED, or APPROVAL_REQUIRED without a reason.
+   */
+  Caller admit(Requester who, List<KeyRange> keys, StoreException refusal) {
+    Caller caller = who.caller();
+    if (!who.has(Exemption.EMERGENCY)) {
+      throw refusal;
+    }
+    if (!maySkip(caller, keys)) {
+      throw EtcdError.EMERGENCY_DENIED.asException();
+    }
+    if (!hasPrivilege(caller) && NO_REASON.matcher(who.annotation().message()).matches()) {
+      throw new StoreException(
+          EtcdError.APPROVAL_REQUIRED,
+          "you may skip it only with a reason; add -m REASON, or the header Holdfast-Message");
+    }
+    total.increment();
+    LOGGER.log(
+        System.Logger.Level.WARNING,
+        "emergency write by " + caller.describe() + ", despite: " + refusal.getMessage());
+    Origin origin = caller.origin();
+    return origin.equals(Origin.UNKNOWN)
+        ? caller
+        : caller.from(
+            new Origin(origin.address(), origin.call() + "+emergency", origin.timeMillis()));
+  }
+
+  static SkippedApproval skipOf(Requester who) {
+    return new SkippedApproval(
+        who.caller() instanceof Caller.SignedIn known ? known.user() : "",
+        who.annotation().message());
+  }
+}
