@@ -10,6 +10,7 @@ import io.holdfast.server.input.Webhook;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.usecase.Notice;
+import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.reserved.RecordKeys;
@@ -44,7 +45,17 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
             long revision = entry.firstRevision();
             if (revision >= fromRevision && revision <= view.revision()) {
               found.accept(
-                  new Notice.Candidate(revision, subject, () -> describe(layer, entry, told)));
+                  new Notice.Candidate(
+                      revision, subject, () -> describe(Webhook.CHANGED, layer, entry, told)));
+              // A rollout reports its own, which is earlier if it has stages.
+              if (SkippedApproval.isDirect(entry.annotation())) {
+                String event = Webhook.APPROVAL_SKIPPED;
+                found.accept(
+                    new Notice.Candidate(
+                        revision,
+                        subject + " " + event,
+                        () -> describe(event, layer, entry, told)));
+              }
             }
           };
       table().forEachEntry(layer, offer);
@@ -84,7 +95,8 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
     }
   }
 
-  private Optional<Notice> describe(Key layer, UndoEntry entry, ApplicationKeys told) {
+  private Optional<Notice> describe(
+      String event, Key layer, UndoEntry entry, ApplicationKeys told) {
     PinnedView view = PinnedView.of(context.member().store());
     long revision = entry.firstRevision();
     Set<String> names = new TreeSet<>();
@@ -112,7 +124,7 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
             });
     boolean lost = table().floor(layer) >= revision;
     String prefix = layer.toString();
-    if ((names.isEmpty() && !lost)
+    if ((names.isEmpty() && !lost && event.equals(Webhook.CHANGED))
         || !(told.isOwn(prefix) || reaches(view, prefix, revision, told))) {
       return Optional.empty();
     }
@@ -120,7 +132,7 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
     String page = told.layer(Reach.profileOf(prefix).orElse(""));
     return Optional.of(
         new Notice(
-            Webhook.CHANGED,
+            event,
             told,
             List.of(prefix),
             "",
@@ -129,6 +141,8 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
             note.message(),
             lost ? "the history no longer has the changes up to this revision" : note.origin(),
             note.timeMillis(),
-            "history-of/" + page.substring(0, page.length() - 1)));
+            "history-of/" + page.substring(0, page.length() - 1),
+            "",
+            SkippedApproval.in(note)));
   }
 }

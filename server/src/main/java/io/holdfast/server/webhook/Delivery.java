@@ -1,11 +1,16 @@
 package io.holdfast.server.webhook;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
+import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.input.Webhook;
-import io.holdfast.server.input.Webhook.Progress;
+import io.holdfast.server.input.WebhookProgress;
+import io.holdfast.server.input.WebhookProgress.Failures;
+import io.holdfast.server.input.WebhookProgress.Retry;
+import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
@@ -18,21 +23,27 @@ import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.service.Requester;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Sends the messages of one webhook in order, one at a time. Runs on the dispatcher's thread. */
+/**
+ * Sends the messages of one webhook, one at a time, when its {@link Schedule} allows. Runs on the
+ * dispatcher's thread.
+ */
 final class Delivery {
   private static final System.Logger LOGGER = System.getLogger(Delivery.class.getName());
+  private static final SparseLog DROPS = SparseLog.of(LOGGER);
   private static final int BATCH_MAX = 32;
-  private static final long PAUSE_SECONDS_MAX = 30;
+  private static final String UNREADABLE = "the leader cannot read the next message";
   private static final Comparator<Candidate> ORDER =
       Comparator.comparingLong(Candidate::revision).thenComparing(Candidate::subject);
 
@@ -42,16 +53,20 @@ final class Delivery {
   private final Sender sender;
   private final KeyValue definition;
   private final Webhook hook;
+  private final Schedule schedule;
   private final NavigableSet<Candidate> batch = new TreeSet<>(ORDER);
 
-  private volatile Progress progress;
-  private Optional<Progress> stored;
+  private volatile WebhookProgress progress;
+  private Optional<WebhookProgress> stored;
 
-  /** All messages up to this revision are delivered. */
+  /** No message up to this revision follows the position. */
   private long scannedRevision;
 
-  private long pauseSeconds;
-  private long notBeforeNanos;
+  private int unsavedAttempts;
+
+  /** After a failure, retries and new messages take turns, so that neither blocks the others. */
+  private boolean retriesFirst = true;
+
   private boolean waiting;
   private boolean stopped;
 
@@ -64,18 +79,23 @@ final class Delivery {
     this.definition = definition;
     this.hook = hook;
     PinnedView view = PinnedView.of(member.store());
+    Optional<KeyValue> pair = view.versionAt(progressKey(), view.revision());
+    long storedRevision = pair.map(KeyValue::modRevision).orElse(0L);
     // A position outside these bounds was copied from another store.
     stored =
-        view.versionAt(progressKey(), view.revision())
-            .flatMap(
-                pair ->
-                    Progress.decode(new String(pair.value(), StandardCharsets.UTF_8))
-                        .filter(
-                            one ->
-                                one.revision() >= definition.createRevision()
-                                    && one.revision() < pair.modRevision()));
-    progress = stored.orElseGet(() -> new Progress(definition.createRevision(), "", "", now()));
-    notBeforeNanos = member.nanoTime();
+        pair.flatMap(one -> WebhookProgress.decode(new String(one.value(), StandardCharsets.UTF_8)))
+            .filter(
+                one ->
+                    one.revision() >= definition.createRevision()
+                        && one.revision() < storedRevision);
+    WebhookProgress first =
+        new WebhookProgress(
+            definition.createRevision(), "", "", Instant.ofEpochMilli(now()), Failures.NONE);
+    schedule = new Schedule(stored.orElse(first), () -> member.environment().random().nextDouble());
+    if (definition.modRevision() > storedRevision) {
+      schedule.resume();
+    }
+    progress = schedule.progress();
   }
 
   String name() {
@@ -87,43 +107,104 @@ final class Delivery {
   }
 
   /** Any thread. */
-  boolean isFailing() {
-    return !progress.error().isEmpty();
+  WebhookProgress progress() {
+    return progress;
   }
 
   void stop() {
     stopped = true;
   }
 
-  /** Takes the next step, unless one is in flight or a failed one is not due again. */
+  /** Takes the next step, unless one is in flight. */
   void advance() {
-    if (waiting || stopped || member.nanoTime() - notBeforeNanos < 0) {
+    if (waiting || stopped) {
       return;
     }
     try {
-      if (batch.isEmpty()) {
-        scan();
+      if (unsavedAttempts < BATCH_MAX && schedule.mayAttempt(now())) {
+        sendOne();
       }
-      sendNext();
     } catch (RuntimeException failure) {
       Dispatcher.warn(failure);
-      failed("the leader cannot read the next message");
+      batch.clear();
+      schedule.failed(new Failure(Failure.Kind.UNREACHABLE, UNREADABLE), now(), false);
+    }
+    publish();
+    if (!waiting) {
+      save();
     }
   }
 
-  private void scan() {
-    PinnedView view = PinnedView.of(member.store());
-    if (view.revision() == scannedRevision) {
-      return;
+  private void sendOne() {
+    if (retriesFirst) {
+      sendRetry();
     }
-    Candidate last = new Candidate(progress.revision(), progress.subject(), Optional::empty);
-    Optional<ApplicationKeys> audience =
-        Optional.of(hook.target()).filter(target -> !target.isEmpty()).map(ApplicationKeys::of);
-    for (Notice.Source source : context.useCases().extensions().all(Notice.Source.class)) {
-      source.scan(
+    sendNew();
+    sendRetry();
+  }
+
+  /** Derives the message again, so that the stored state has no names and no user's text. */
+  private void sendRetry() {
+    while (!waiting) {
+      Optional<Retry> due = schedule.due(now());
+      if (due.isEmpty()) {
+        return;
+      }
+      Retry retry = due.get();
+      List<Candidate> found = new ArrayList<>();
+      scan(
+          PinnedView.of(member.store()),
+          retry.revision(),
+          one -> {
+            if (one.revision() == retry.revision() && digestOf(one).equals(retry.digest())) {
+              found.add(one);
+            }
+          });
+      if (found.isEmpty()) {
+        schedule.drop(retry);
+      } else if (!send(found.get(0), (message, failure) -> retried(retry, failure))) {
+        schedule.remove(retry);
+      }
+    }
+  }
+
+  private void retried(Retry retry, Optional<Failure> failure) {
+    retriesFirst = failure.isEmpty();
+    failure.ifPresentOrElse(
+        one -> schedule.retryFailed(retry, one, now()), () -> schedule.remove(retry));
+  }
+
+  private void sendNew() {
+    if (!waiting && batch.isEmpty()) {
+      fillBatch();
+    }
+    while (!waiting && !batch.isEmpty()) {
+      Candidate next = batch.pollFirst();
+      if (!send(next, (message, failure) -> attempted(next, message, failure))) {
+        schedule.pass(next.revision(), next.subject());
+      }
+    }
+  }
+
+  private void attempted(Candidate next, Message.Reference message, Optional<Failure> failure) {
+    retriesFirst = true;
+    boolean mayStore =
+        member.applier().members().featureLevel().includes(Feature.WEBHOOK_OPTIONS.level());
+    if (failure.isEmpty() || schedule.nextFailed(message, failure.get(), now(), mayStore)) {
+      schedule.pass(next.revision(), next.subject());
+    } else {
+      batch.clear();
+    }
+  }
+
+  private void fillBatch() {
+    PinnedView view = PinnedView.of(member.store());
+    if (view.revision() != scannedRevision) {
+      WebhookProgress at = schedule.progress();
+      Candidate last = new Candidate(at.revision(), at.subject(), Optional::empty);
+      scan(
           view,
           Math.max(last.revision(), scannedRevision + 1),
-          audience,
           found -> {
             if (ORDER.compare(found, last) > 0 && batch.add(found) && batch.size() > BATCH_MAX) {
               batch.pollLast();
@@ -132,61 +213,90 @@ final class Delivery {
     }
     if (batch.isEmpty()) {
       scannedRevision = view.revision();
-      moveTo(last);
+      schedule.foundNoMessage(now());
     }
   }
 
-  private void sendNext() {
-    while (!batch.isEmpty() && !stopped) {
-      Candidate next = batch.pollFirst();
-      Optional<Notice> notice =
-          next.notice().get().filter(one -> hook.events().contains(one.event()));
-      if (notice.isPresent()) {
-        String id = Message.id(member.identity().clusterId(), next);
-        after(
-            sender.send(
-                hook, id, now(), Message.body(notice.get(), next.revision(), hook.console())),
-            error -> error.ifPresentOrElse(this::failed, () -> delivered(next)));
-        return;
+  private void scan(PinnedView view, long fromRevision, Consumer<Candidate> found) {
+    Optional<ApplicationKeys> audience =
+        Optional.of(hook.target()).filter(target -> !target.isEmpty()).map(ApplicationKeys::of);
+    for (Notice.Source source : context.useCases().extensions().all(Notice.Source.class)) {
+      source.scan(view, fromRevision, audience, found);
+    }
+  }
+
+  /** Starts an attempt; returns false if the candidate is no message for this webhook. */
+  private boolean send(Candidate one, BiConsumer<Message.Reference, Optional<Failure>> done) {
+    long timeMillis = 0;
+    CompletionStage<Optional<Failure>> attempt;
+    try {
+      Optional<Notice> notice = one.notice().get().filter(this::isWanted);
+      if (notice.isEmpty()) {
+        return false;
       }
-      moveTo(next);
+      timeMillis = notice.get().timeMillis();
+      Instant now = Instant.ofEpochMilli(now());
+      attempt =
+          sender.send(
+              hook,
+              "msg_" + one.revision() + "_" + digestOf(one),
+              now,
+              Message.body(notice.get(), one.revision(), hook, now));
+    } catch (RuntimeException failure) {
+      Dispatcher.warn(failure);
+      attempt =
+          CompletableFuture.completedStage(
+              Optional.of(new Failure(Failure.Kind.FAILED, UNREADABLE)));
     }
-    save();
+    Message.Reference message = new Message.Reference(one.revision(), digestOf(one), timeMillis);
+    unsavedAttempts++;
+    after(
+        attempt,
+        failure -> {
+          if (failure.isEmpty()) {
+            schedule.accepted(now());
+          }
+          done.accept(message, failure);
+        });
+    return true;
   }
 
-  private void delivered(Candidate message) {
-    moveTo(message);
-    if (batch.isEmpty()) {
-      save();
-    } else {
-      advance();
-    }
+  /** A base layer concerns every profile. */
+  private boolean isWanted(Notice notice) {
+    return hook.events().contains(notice.event())
+        && (hook.profiles().isEmpty()
+            || notice.layers().stream()
+                .anyMatch(
+                    layer -> Reach.profileOf(layer).map(hook.profiles()::contains).orElse(true)));
   }
 
-  private void moveTo(Candidate done) {
-    pauseSeconds = 0;
-    progress =
-        new Progress(done.revision(), done.subject(), "", isFailing() ? now() : progress.since());
+  private String digestOf(Candidate one) {
+    return Message.digest(member.identity().clusterId(), one);
   }
 
-  private void failed(String error) {
-    if (!isFailing()) {
+  /** Shows the state to other threads, and logs what has become worse. */
+  private void publish() {
+    WebhookProgress before = progress;
+    WebhookProgress current = schedule.progress();
+    progress = current;
+    if (current.failures().disabled() && !before.failures().disabled()) {
+      LOGGER.log(
+          System.Logger.Level.WARNING, "disabled the webhook " + name() + ": " + current.error());
+    } else if (!current.error().isEmpty() && before.error().isEmpty()) {
       LOGGER.log(
           System.Logger.Level.WARNING,
-          "cannot deliver to the webhook " + name() + ": " + error + "; retrying");
+          "cannot deliver to the webhook " + name() + ": " + current.error() + "; retrying");
     }
-    batch.clear();
-    progress =
-        new Progress(
-            progress.revision(), progress.subject(), error, isFailing() ? progress.since() : now());
-    pauseSeconds = Math.min(PAUSE_SECONDS_MAX, Math.max(1, 2 * pauseSeconds));
-    notBeforeNanos = member.nanoTime() + TimeUnit.SECONDS.toNanos(pauseSeconds);
-    save();
+    if (current.failures().dropped() > before.failures().dropped()) {
+      DROPS.say(
+          () -> "dropped a message of the webhook " + name() + ": " + current.failures().cause());
+    }
   }
 
   /** If this fails, as in a full store, delivery continues, and the next leader repeats more. */
   private void save() {
-    Optional<Progress> current = Optional.of(progress);
+    unsavedAttempts = 0;
+    Optional<WebhookProgress> current = Optional.of(progress);
     if (stored.equals(current) || stopped) {
       return;
     }
@@ -217,6 +327,7 @@ final class Delivery {
           waiting = false;
           if (failure == null) {
             next.accept(result);
+            advance();
           } else {
             Dispatcher.warn(failure);
           }
@@ -228,7 +339,7 @@ final class Delivery {
     return Key.of(Webhook.PROGRESS + name());
   }
 
-  private Instant now() {
-    return Instant.ofEpochMilli(member.environment().wallMillis());
+  private long now() {
+    return member.environment().wallMillis();
   }
 }

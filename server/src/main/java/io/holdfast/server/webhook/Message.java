@@ -3,15 +3,16 @@ package io.holdfast.server.webhook;
 import com.google.common.base.Ascii;
 import com.google.common.hash.Hashing;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.input.Webhook;
+import io.holdfast.server.input.Webhook.TextFormat;
 import io.holdfast.server.member.usecase.Notice;
-import java.net.URI;
+import io.holdfast.server.member.usecase.SkippedApproval;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
@@ -25,29 +26,36 @@ final class Message {
   private static final int TEXT_CHARS_MAX = 500;
   private static final int ID_HASH_CHARS = 16;
 
-  private Message() {}
+  /** What identifies a message, and when its event happened; 0 if that is unknown. */
+  record Reference(long revision, String digest, long timeMillis) {}
 
-  /** Is the same for each attempt, on any member. */
-  static String id(long clusterId, Notice.Candidate of) {
-    return "msg_"
-        + of.revision()
-        + "_"
-        + Hashing.sha256()
-            .hashString(clusterId + " " + of.subject(), StandardCharsets.UTF_8)
-            .toString()
-            .substring(0, ID_HASH_CHARS);
-  }
+  private final Notice notice;
+  private final TextFormat format;
+  private final List<String> profiles;
 
-  static String body(Notice notice, long revision, URI console) {
-    ApplicationKeys application = notice.application();
-    List<String> profiles =
+  private Message(Notice notice, TextFormat format) {
+    this.notice = notice;
+    this.format = format;
+    this.profiles =
         notice.layers().stream()
             .limit(NAMES_MAX)
             .map(layer -> Reach.profileOf(layer).orElse(""))
             .distinct()
             .toList();
+  }
+
+  /** Tells a message from the others of its revision, in each attempt and on any member. */
+  static String digest(long clusterId, Notice.Candidate of) {
+    return Hashing.sha256()
+        .hashString(clusterId + " " + of.subject(), StandardCharsets.UTF_8)
+        .toString()
+        .substring(0, ID_HASH_CHARS);
+  }
+
+  static String body(Notice notice, long revision, Webhook hook, Instant now) {
+    Message message = new Message(notice, hook.effectiveTextFormat());
     String link =
-        console
+        hook.console()
             + "#/"
             + URLEncoder.encode(notice.page(), StandardCharsets.UTF_8)
                 .replace("+", "%20")
@@ -56,43 +64,56 @@ final class Message {
     return JsonText.of(
         JsonText.object(
             "text",
-            text(notice, profiles) + "\n" + link,
+            message.text() + "\n" + link,
             "event",
             notice.event(),
             "timestamp",
-            Instant.ofEpochMilli(notice.timeMillis()),
+            notice.timeMillis() == 0 ? now : Instant.ofEpochMilli(notice.timeMillis()),
             "data",
-            JsonText.object(
-                "application",
-                application.application(),
-                "prefix",
-                application.root(),
-                "profiles",
-                profiles,
-                "layers",
-                notice.layers().stream().limit(NAMES_MAX).toList(),
-                "draft",
-                notice.draft(),
-                "author",
-                notice.author(),
-                "properties",
-                notice.properties().stream()
-                    .limit(NAMES_MAX)
-                    .map(name -> Ascii.truncate(name, NAME_CHARS_MAX, "..."))
-                    .toList(),
-                "propertyCount",
-                notice.properties().size(),
-                "reason",
-                notice.reason(),
-                "detail",
-                notice.detail(),
-                "revision",
-                revision,
-                "link",
-                link)));
+            message.data(revision, link)));
   }
 
-  private static String text(Notice notice, List<String> profiles) {
+  private Map<String, Object> data(long revision, String link) {
+    Map<String, Object> data =
+        JsonText.object(
+            "application",
+            notice.application().application(),
+            "prefix",
+            notice.application().root(),
+            "profiles",
+            profiles,
+            "layers",
+            notice.layers().stream().limit(NAMES_MAX).toList(),
+            "draft",
+            notice.draft(),
+            "author",
+            notice.author(),
+            "properties",
+            notice.properties().stream()
+                .limit(NAMES_MAX)
+                .map(name -> Ascii.truncate(name, NAME_CHARS_MAX, "..."))
+                .toList(),
+            "propertyCount",
+            notice.properties().size(),
+            "reason",
+            notice.reason(),
+            "detail",
+            notice.detail(),
+            "revision",
+            revision,
+            "link",
+            link);
+    if (!notice.approver().isEmpty()) {
+      data.put("approver", notice.approver());
+    }
+    notice
+        .skipped()
+        .map(skip -> JsonText.object("user", skip.user(), "reason", skip.reason()))
+        .ifPresent(skip -> data.put("approvalSkipped", skip));
+    return data;
+  }
+
+  private String text() {
     String where =
         quoted(notice.application().application())
             + " in "
@@ -101,11 +122,17 @@ final class Message {
     String headline =
         switch (notice.event()) {
           case Webhook.APPROVAL -> "The draft " + draft + " needs approval.";
+          case Webhook.APPROVED -> "The draft " + draft + " was approved.";
+          case Webhook.APPROVAL_SKIPPED ->
+              (notice.draft().isEmpty() ? "A change of " + where : "The rollout " + draft)
+                  + " has skipped its approval.";
           case Webhook.COMPLETED -> "The rollout " + draft + " has completed.";
           case Webhook.ROLLED_BACK -> "The rollout " + draft + " was rolled back.";
           default -> "The configuration of " + where + " has changed.";
         };
     int more = notice.properties().size() - NAMES_IN_TEXT_MAX;
+    boolean detailIsMark =
+        notice.skipped().filter(skip -> skip.mark("").equals(notice.detail())).isPresent();
     return headline
         + line(
             "Shared layers",
@@ -113,28 +140,44 @@ final class Message {
                 .filter(layer -> !notice.application().isOwn(layer))
                 .collect(Collectors.joining(", ")))
         + line("Author", notice.author())
+        + line("Approver", notice.approver())
         + line(
             "Properties",
             notice.properties().stream().limit(NAMES_IN_TEXT_MAX).collect(Collectors.joining(", ")))
         + (more > 0 ? " and " + more + " more" : "")
         + line("Reason", notice.reason())
-        + line("Detail", notice.detail());
+        + notice.skipped().map(this::lineOf).orElse("")
+        + line("Detail", detailIsMark ? "" : notice.detail());
   }
 
-  private static String line(String label, String text) {
+  private String lineOf(SkippedApproval skip) {
+    return "\nApproval skipped"
+        + (skip.user().isEmpty() ? "" : " by " + quoted(skip.user()))
+        + (skip.reason().isBlank() || skip.reason().equals(notice.reason())
+            ? ""
+            : ": " + quoted(skip.reason()));
+  }
+
+  private String line(String label, String text) {
     return text.isBlank() ? "" : "\n" + label + ": " + quoted(text);
   }
 
-  /** Returns a code span, in which a user's text is neither markup nor a mention. */
-  private static String quoted(String text) {
-    return "`"
-        + Ascii.truncate(text, TEXT_CHARS_MAX, "...")
+  /**
+   * Returns a code span, in which a user's text is neither markup nor a mention. Slack decodes
+   * entities there, and Markdown shows them as they are. A zero-width space defuses Slack's
+   * mentions in Markdown too, because other chats accept them, and a relay may lead to Slack.
+   */
+  private String quoted(String text) {
+    String plain =
+        Ascii.truncate(text, TEXT_CHARS_MAX, "...")
             .replaceAll("[\\p{C}\\p{Z}]", " ")
             .replace('`', '\'')
-            .replace("&", "&amp;")
-            .replace("<", "&lt;")
-            .replace(">", "&gt;")
-            .replace("@", "@\u200b")
+            .replace("@", "@\u200b");
+    return "`"
+        + switch (format) {
+          case SLACK -> plain.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+          case MARKDOWN -> plain.replaceAll("<(?=[!#@]|[^<>]*\\|)", "<\u200b");
+        }
         + "`";
   }
 }

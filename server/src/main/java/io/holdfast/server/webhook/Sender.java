@@ -4,11 +4,13 @@ import com.google.common.base.Suppliers;
 import com.google.common.hash.Hashing;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.input.Webhook;
+import io.holdfast.server.webhook.Failure.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 
 /** Signs and posts a message as Standard Webhooks specifies. */
 final class Sender {
@@ -34,8 +37,8 @@ final class Sender {
                   .connectTimeout(TIMEOUT)
                   .build());
 
-  /** Completes with the cause of a failure, which quotes neither the URL nor the response. */
-  CompletionStage<Optional<String>> send(Webhook hook, String id, Instant now, String body) {
+  /** Completes with nothing if the receiver has accepted the message. */
+  CompletionStage<Optional<Failure>> send(Webhook hook, String id, Instant now, String body) {
     String timestamp = Long.toString(now.getEpochSecond());
     byte[] signature =
         Hashing.hmacSha256(hook.signingKey())
@@ -54,32 +57,32 @@ final class Sender {
     return client
         .get()
         .sendAsync(request, HttpResponse.BodyHandlers.ofInputStream())
-        .thenApply(Sender::outcome)
+        .thenApply(response -> outcome(response, now))
         .exceptionally(failure -> Optional.of(describe(Causes.unwrap(failure))));
   }
 
   /** The body is not read, because it could be endless. */
-  private static Optional<String> outcome(HttpResponse<InputStream> response) {
+  private static Optional<Failure> outcome(HttpResponse<InputStream> response, Instant sent) {
     try {
       response.body().close();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
-    int status = response.statusCode();
-    return switch (status / 100) {
-      case 2 -> Optional.empty();
-      case 3 -> Optional.of("HTTP " + status + " (redirects are not followed)");
-      default -> Optional.of("HTTP " + status);
-    };
+    return Failure.of(response.statusCode(), response.headers().firstValue("Retry-After"), sent);
   }
 
-  private static String describe(Throwable cause) {
+  private static Failure describe(Throwable cause) {
+    if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+      return new Failure(Kind.UNREACHABLE, "cannot connect");
+    }
     if (cause instanceof HttpTimeoutException) {
-      return "no response within " + TIMEOUT.toSeconds() + " s";
+      return new Failure(Kind.OVERLOADED, "no response within " + TIMEOUT.toSeconds() + " s");
     }
     if (cause instanceof SSLException) {
-      return "TLS failed (the member's JVM must trust the receiver's certificate)";
+      return new Failure(
+          cause instanceof SSLHandshakeException ? Kind.UNREACHABLE : Kind.FAILED,
+          "TLS failed (the member's JVM must trust the receiver's certificate)");
     }
-    return cause instanceof ConnectException ? "cannot connect" : "no valid HTTP response";
+    return new Failure(Kind.FAILED, "no valid HTTP response");
   }
 }

@@ -13,8 +13,11 @@ import io.holdfast.server.member.ServerFeature;
 import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.service.WritePhase;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** Guards the keys of webhooks, and lets the leader deliver their messages. */
 public final class WebhookFeature implements ServerFeature {
@@ -34,22 +37,46 @@ public final class WebhookFeature implements ServerFeature {
           return context
               .replica()
               .commands()
-              .require(Feature.WEBHOOKS)
+              .require(needsOptions(operation) ? Feature.WEBHOOK_OPTIONS : Feature.WEBHOOKS)
               .thenCompose(supported -> next.proceed(write));
         });
     Dispatcher dispatcher = new Dispatcher(context);
     context.add(
         ApplicationDeletion.Part.class, new WebhookDeletion(context.useCases().keyValues()));
     context.add(Duty.class, dispatcher);
-    context.add(
-        MetricSource.class,
-        families ->
-            families
-                .by("webhook", dispatcher.deliveries(), Delivery::name)
-                .gauge(
-                    "holdfast_webhook_failing",
-                    "Whether the leader's last attempt to deliver to a webhook failed (1) or not (0).",
-                    one -> one.isFailing() ? 1 : 0));
+    context.add(MetricSource.class, families -> addMetrics(families, dispatcher.deliveries()));
+  }
+
+  private static void addMetrics(MetricFamilies families, List<Delivery> deliveries) {
+    MetricFamilies.Rows<Delivery> rows = families.by("webhook", deliveries, Delivery::name);
+    rows.gauge(
+        "holdfast_webhook_failing",
+        "Whether the leader's last attempt to deliver to a webhook failed (1) or not (0).",
+        one -> one.progress().error().isEmpty() ? 0 : 1);
+    rows.gauge(
+        "holdfast_webhook_disabled",
+        "Whether a webhook is disabled because its receiver responded with 410 (1) or not (0).",
+        one -> one.progress().failures().disabled() ? 1 : 0);
+    rows.gauge(
+        "holdfast_webhook_waiting_messages",
+        "The messages of a webhook that have failed and wait for a retry.",
+        one -> one.progress().failures().waiting().size());
+    rows.counter(
+        "holdfast_webhook_dropped_messages_total",
+        "The messages of a webhook that were given up since it was last set.",
+        one -> (double) one.progress().failures().dropped());
+  }
+
+  private static boolean needsOptions(Operation operation) {
+    if (operation instanceof Command.Txn txn) {
+      return Iterables.any(
+          Iterables.concat(txn.success(), txn.failure()), WebhookFeature::needsOptions);
+    }
+    return operation instanceof Command.Put put
+        && KEYS.contains(put.key())
+        && Webhook.decode(new String(put.value(), StandardCharsets.UTF_8))
+            .filter(Webhook::needsLevel10)
+            .isPresent();
   }
 
   private static void checkRoot(FeatureContext context, Caller caller) {

@@ -119,6 +119,15 @@ class MovingMetricsTest {
               new Shown(
                   TESTS + "cli/gitops/WebhookTest.java", "aFailingReceiverGetsEverythingLater")),
           Map.entry(
+              "holdfast_webhook_disabled",
+              new Shown(TESTS + "cli/gitops/WebhookTest.java", "aReceiverThatIsGoneDisables")),
+          Map.entry(
+              "holdfast_webhook_waiting_messages",
+              new Shown(TESTS + "cli/gitops/WebhookTest.java", "aMessageThatFailsBlocksNoOther")),
+          Map.entry(
+              "holdfast_webhook_dropped_messages_total",
+              new Shown(TESTS + "cli/gitops/WebhookTest.java", "refusedMessagesBeyondTheLimit")),
+          Map.entry(
               "holdfast_start_fallback",
               new Shown(
                   TESTS + "rollout/StartsTest.java", "aFallbackIsShownUntilTheCurrentValuesStart")),

@@ -22,6 +22,8 @@ public enum Feature {
   SECRETS(FeatureLevel.SECRETS, FeatureLevel.SECRETS.features()),
   /** A leader below the level would send nothing, and other members would not guard the keys. */
   WEBHOOKS(FeatureLevel.RESTARTS, "webhooks"),
+  /** A leader below the level would not read such a webhook, nor the list of its retries. */
+  WEBHOOK_OPTIONS(FeatureLevel.PRECONDITIONS, "webhooks with these events or options"),
   /** A purge on a member below the level would leave the values of starts. */
   STARTS(FeatureLevel.RESERVE, "the last good start"),
   /** A leader below the level would neither find nor release the instances of such a rollout. */

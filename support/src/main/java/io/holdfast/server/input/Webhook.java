@@ -7,12 +7,12 @@ import java.io.StringReader;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -21,8 +21,16 @@ import java.util.function.UnaryOperator;
  *
  * @param target the prefix of the only application that it hears of; empty for all
  * @param console the console's address, with its last slash
+ * @param profiles the only ones that it hears of, beside the base layers; empty for all
  */
-public record Webhook(URI url, String secret, String target, List<String> events, URI console) {
+public record Webhook(
+    URI url,
+    String secret,
+    String target,
+    List<String> events,
+    URI console,
+    List<String> profiles,
+    Optional<TextFormat> textFormat) {
   public static final String PREFIX = RecordKeys.FOLDER + "webhooks/";
 
   /** Followed by the name. The word "secret" makes every release mask these values. */
@@ -33,46 +41,25 @@ public record Webhook(URI url, String secret, String target, List<String> events
   public static final String APPROVAL = "approval";
   public static final String COMPLETED = "completed";
   public static final String ROLLED_BACK = "rolled-back";
-  public static final List<String> EVENTS = List.of(CHANGED, APPROVAL, COMPLETED, ROLLED_BACK);
+  public static final String APPROVED = "approved";
+  public static final String APPROVAL_SKIPPED = "approval-skipped";
+  public static final List<String> EVENTS =
+      List.of(CHANGED, APPROVAL, APPROVED, APPROVAL_SKIPPED, COMPLETED, ROLLED_BACK);
 
+  private static final List<String> DEFAULT_EVENTS =
+      List.of(CHANGED, APPROVAL, COMPLETED, ROLLED_BACK);
   private static final String SECRET_PREFIX = "whsec_";
   private static final int SECRET_BYTES = 32;
   private static final int PORT_MAX = 65_535;
   private static final String FORMAT = "1";
 
-  /**
-   * How far the leader has come. Messages are ordered by their revision, and then by their subject.
-   *
-   * @param error why the next message was not accepted; empty if all is well
-   * @param since when that state began
-   */
-  public record Progress(long revision, String subject, String error, Instant since) {
-    public String encode() {
-      return Writers.properties(
-          Map.of(
-              "format",
-              FORMAT,
-              "revision",
-              Long.toString(revision),
-              "subject",
-              subject,
-              "error",
-              error,
-              "since",
-              Long.toString(since.toEpochMilli())));
-    }
+  /** For one with anything that a release of feature level 9 would not honor. */
+  private static final String FORMAT_OF_LEVEL_10 = "2";
 
-    /** Empty for a value in another format. */
-    public static Optional<Progress> decode(String text) {
-      return read(
-          text,
-          field ->
-              new Progress(
-                  Long.parseLong(field.apply("revision")),
-                  field.apply("subject"),
-                  field.apply("error"),
-                  Instant.ofEpochMilli(Long.parseLong(field.apply("since")))));
-    }
+  /** The markup of a message's text. */
+  public enum TextFormat {
+    MARKDOWN,
+    SLACK
   }
 
   /** Throws IllegalArgumentException for an unknown event or a malformed secret. */
@@ -113,41 +100,57 @@ public record Webhook(URI url, String secret, String target, List<String> events
     return url;
   }
 
+  /** Without a choice, Slack's hosts get their own markup. */
+  public TextFormat effectiveTextFormat() {
+    boolean slack = url.getHost().matches("(?i)hooks\\.slack(-gov)?\\.com\\.?");
+    return textFormat.orElse(slack ? TextFormat.SLACK : TextFormat.MARKDOWN);
+  }
+
+  /** Whether all members must support feature level 10. */
+  public boolean needsLevel10() {
+    return !profiles.isEmpty() || textFormat.isPresent() || !DEFAULT_EVENTS.containsAll(events);
+  }
+
   public String encode() {
-    return Writers.properties(
-        Map.of(
-            "format",
-            FORMAT,
-            "url",
-            url.toString(),
-            "secret",
-            secret,
-            "target",
-            target,
-            "events",
-            String.join(",", events),
-            "console",
-            console.toString()));
+    Map<String, String> fields = new TreeMap<>();
+    fields.put("format", needsLevel10() ? FORMAT_OF_LEVEL_10 : FORMAT);
+    fields.put("url", url.toString());
+    fields.put("secret", secret);
+    fields.put("target", target);
+    fields.put("events", String.join(",", events));
+    fields.put("console", console.toString());
+    if (needsLevel10()) {
+      fields.put("profiles", String.join(",", profiles));
+      fields.put("text-format", textFormat.map(Enum::name).orElse(""));
+    }
+    return Writers.properties(fields);
   }
 
   /** Empty for a value in another format. */
   public static Optional<Webhook> decode(String text) {
     return read(
         text,
+        List.of(FORMAT, FORMAT_OF_LEVEL_10),
         field ->
             new Webhook(
                 parseUrl(field.apply("url")),
                 field.apply("secret"),
                 field.apply("target"),
                 CommaList.of(field.apply("events")),
-                parseUrl(field.apply("console"))));
+                parseUrl(field.apply("console")),
+                CommaList.of(field.apply("profiles")),
+                Optional.of(field.apply("text-format"))
+                    .filter(name -> !name.isEmpty())
+                    .map(TextFormat::valueOf)));
   }
 
-  private static <T> Optional<T> read(String text, Function<UnaryOperator<String>, T> reader) {
+  /** The reader gets the empty text for a missing field, and throws for an invalid one. */
+  static <T> Optional<T> read(
+      String text, List<String> formats, Function<UnaryOperator<String>, T> reader) {
     Properties fields = new Properties();
     try {
       fields.load(new StringReader(text));
-      return FORMAT.equals(fields.getProperty("format"))
+      return formats.contains(fields.getProperty("format", ""))
           ? Optional.of(reader.apply(name -> fields.getProperty(name, "")))
           : Optional.empty();
     } catch (IOException | IllegalArgumentException malformed) {

@@ -13,20 +13,17 @@ import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.input.CommaList;
 import io.holdfast.server.input.SecureUrl;
 import io.holdfast.server.input.Webhook;
+import io.holdfast.server.input.WebhookProgress;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,13 +48,15 @@ public final class WebhookCommand extends Group {
       footer = {
         "",
         "Examples:",
-        "  holdfast webhook set chat --url-file slack-url --events approval,rolled-back",
+        "  holdfast webhook set chat --url-file slack-url --profile prod --events approval,approved,rolled-back",
         "",
-        "Requires root. A replaced webhook keeps its secret and its undelivered messages."
+        "Requires root. A replaced webhook keeps its secret, is enabled again, and retries its"
+            + " undelivered messages at once."
       })
   int set(
       @Mixin StoreOptions store,
       @Mixin ApplicationOptions application,
+      @Mixin WebhookFilter filter,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(
               names = "--url-file",
@@ -66,12 +65,6 @@ public final class WebhookCommand extends Group {
               description =
                   "File with the receiver's URL, which is a secret; - for standard input.")
           String file,
-      @Option(
-              names = "--events",
-              paramLabel = "event,...",
-              defaultValue = "changed,approval,completed,rolled-back",
-              description = "What to send (default: ${DEFAULT-VALUE}).")
-          String events,
       @Option(
               names = "--console-url",
               paramLabel = "url",
@@ -91,11 +84,9 @@ public final class WebhookCommand extends Group {
                     + access.endpoints().get(0)
                     + "/console/"
                 : ProfileLayers.asFolder(console));
-    List<String> wanted = CommaList.of(events);
-    if (wanted.isEmpty() || !Webhook.EVENTS.containsAll(wanted)) {
-      throw CommandFailure.usage(
-          "invalid --events", "Choose from " + String.join(", ", Webhook.EVENTS) + ".");
-    }
+    List<String> events = filter.events();
+    List<String> profiles = filter.profiles();
+    Optional<Webhook.TextFormat> format = filter.textFormat();
     return access.use(
         Action.ofRoot("set", "the webhook " + name),
         connection -> {
@@ -104,10 +95,12 @@ public final class WebhookCommand extends Group {
                   .getOrDefault(name, Optional.empty())
                   .map(Webhook::secret)
                   .orElseGet(Webhook::newSecret);
-          connection.put(
-              Webhook.DEFINITIONS + name,
-              new Webhook(url, secret, application.target(), wanted, links).encode());
+          Webhook hook =
+              new Webhook(url, secret, application.target(), events, links, profiles, format);
+          List<String> warnings = WebhookFilter.check(connection, hook);
+          connection.put(Webhook.DEFINITIONS + name, hook.encode());
           application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
+          warnings.stream().map(TerminalText::line).forEach(store::complain);
           if (!SecureUrl.isSecure(url)) {
             store.complain("warning: without https, the URL and the messages are sent unencrypted");
           }
@@ -159,64 +152,21 @@ public final class WebhookCommand extends Group {
         "list",
         "the webhooks",
         connection -> {
-          List<List<String>> rows = new ArrayList<>();
-          List<Object> json = new ArrayList<>();
-          all(connection)
-              .forEach(
-                  (name, hook) -> {
-                    Optional<Webhook.Progress> progress =
-                        connection
-                            .get(Webhook.PROGRESS + name)
-                            .flatMap(pair -> Webhook.Progress.decode(pair.value().asUtf8()));
-                    Optional<Webhook.Progress> failing =
-                        progress.filter(one -> !one.error().isEmpty());
-                    String state =
-                        hook.isEmpty()
-                            ? "unreadable"
-                            : progress
-                                .map(one -> failing.isEmpty() ? "ok" : "failing")
-                                .orElse("not started");
-                    String target = hook.map(Webhook::target).orElse("");
-                    List<String> events = hook.map(Webhook::events).orElse(List.of());
-                    long revision = progress.map(Webhook.Progress::revision).orElse(0L);
-                    rows.add(
-                        Stream.of(
-                                name,
-                                target.isEmpty() ? "all applications" : target,
-                                String.join(" ", events),
-                                Long.toString(revision),
-                                state
-                                    + failing
-                                        .map(
-                                            one ->
-                                                " since "
-                                                    + one.since().truncatedTo(ChronoUnit.SECONDS)
-                                                    + ": "
-                                                    + one.error())
-                                        .orElse(""))
-                            .map(TerminalText::line)
-                            .toList());
-                    json.add(
-                        JsonText.object(
-                            "name",
-                            name,
-                            "target",
-                            target,
-                            "events",
-                            events,
-                            "revision",
-                            revision,
-                            "state",
-                            state,
-                            "since",
-                            progress.map(Webhook.Progress::since).orElse(null),
-                            "error",
-                            failing.map(Webhook.Progress::error).orElse(null)));
-                  });
+          List<WebhookStatus> all =
+              all(connection).entrySet().stream()
+                  .map(
+                      one ->
+                          new WebhookStatus(
+                              one.getKey(),
+                              one.getValue(),
+                              connection
+                                  .get(Webhook.PROGRESS + one.getKey())
+                                  .flatMap(pair -> WebhookProgress.decode(pair.value().asUtf8()))))
+                  .toList();
           return CommandOutput.rows(
               List.of("NAME", "APPLICATION", "EVENTS", "SENT UP TO REVISION", "STATUS"),
-              rows,
-              Map.of("webhooks", json));
+              all.stream().map(WebhookStatus::row).toList(),
+              Map.of("webhooks", all.stream().map(WebhookStatus::json).toList()));
         });
   }
 

@@ -26,7 +26,9 @@ import java.util.stream.Stream;
  * @param draft its name; empty for a change
  * @param reason the author's message
  * @param detail what the server adds, such as why it rolled back
+ * @param timeMillis 0 if unknown; the message then has the time at which it is sent
  * @param page the path of the console's page, unencoded
+ * @param approver only for an approval
  */
 public record Notice(
     String event,
@@ -38,8 +40,36 @@ public record Notice(
     String reason,
     String detail,
     long timeMillis,
-    String page) {
+    String page,
+    String approver,
+    Optional<SkippedApproval> skipped) {
   private static final int DOCUMENT_BYTES_MAX = 256 << 10;
+
+  public Notice(
+      String event,
+      ApplicationKeys application,
+      List<String> layers,
+      String draft,
+      String author,
+      Collection<String> properties,
+      String reason,
+      String detail,
+      long timeMillis,
+      String page) {
+    this(
+        event,
+        application,
+        layers,
+        draft,
+        author,
+        properties,
+        reason,
+        detail,
+        timeMillis,
+        page,
+        "",
+        Optional.empty());
+  }
 
   /** What a feature adds to report its events. It derives them from the replicated state alone. */
   public interface Source {

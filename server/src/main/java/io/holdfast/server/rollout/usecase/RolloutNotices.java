@@ -16,6 +16,8 @@ import io.holdfast.server.rollout.RolloutJson;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Value;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,13 +27,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reports the drafts that wait for approval and the rollouts that end, from their records'
- * versions.
+ * Reports the drafts that wait for approval, get it or skip it, and the rollouts that end, from
+ * their records' versions.
  */
 record RolloutNotices(StepRunner steps) implements Notice.Source {
   /** A reason up to where it quotes an instance or a schema, whose text can contain a value. */
   private static final Pattern OWN_WORDS =
       Pattern.compile("(?s)aborted.*|(?:stage \\d+ \\(.*?\\): |holdfast: )?.*?(?=: |; | \\(|$)");
+
+  /** These can share a revision with a change of the state, so their subjects name them. */
+  private static final Set<String> FURTHER_EVENTS =
+      Set.of(Webhook.APPROVED, Webhook.APPROVAL_SKIPPED);
 
   @Override
   public void scan(
@@ -51,16 +57,52 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
           while (version.isPresent() && version.get().modRevision() >= fromRevision) {
             long revision = version.get().modRevision();
             Optional<KeyValue> earlier = view.versionAt(key, revision - 1);
-            RolloutJson.rollout(version.get(), 0)
-                .filter(one -> !one.isActive() && !one.isRestartOnly() && isNew(one, earlier))
-                .ifPresent(one -> offer(one, revision, audience, found));
+            Optional<Rollout> rollout = RolloutJson.rollout(version.get(), 0);
+            if (rollout.isPresent() && !rollout.get().isRestartOnly()) {
+              for (String event : eventsOf(view, version.get(), rollout.get(), earlier)) {
+                offer(event, rollout.get(), revision, audience, found);
+              }
+            }
             version = earlier;
           }
         });
   }
 
+  /** What has happened between two versions of a record. */
+  private static List<String> eventsOf(
+      PinnedView view, KeyValue version, Rollout rollout, Optional<KeyValue> earlier) {
+    List<String> events = new ArrayList<>();
+    if (!rollout.isActive() && isNew(rollout, earlier)) {
+      events.add(
+          switch (rollout.state()) {
+            case COMPLETED -> Webhook.COMPLETED;
+            case ROLLED_BACK -> Webhook.ROLLED_BACK;
+            default -> Webhook.APPROVAL;
+          });
+    }
+    // The same user can approve again, which changes only the recorded effect.
+    if (rollout.canStart()
+        && !rollout.draft().approver().isEmpty()
+        && earlier.filter(pair -> Arrays.equals(pair.value(), version.value())).isEmpty()
+        && view.versionAt(RolloutKeys.approvedEffect(rollout.draft().id()), version.modRevision())
+            .filter(effect -> effect.modRevision() == version.modRevision())
+            .isPresent()) {
+      events.add(Webhook.APPROVED);
+    }
+    if (rollout.skippedApproval().isPresent()
+        && earlier
+            .flatMap(pair -> RolloutJson.rollout(pair, 0))
+            .filter(one -> one.skippedApproval().isPresent())
+            .filter(one -> one.run().id().equals(rollout.run().id()))
+            .isEmpty()) {
+      events.add(Webhook.APPROVAL_SKIPPED);
+    }
+    return events;
+  }
+
   /** An application that is not the target hears only of the layers that it reads. */
   private void offer(
+      String event,
       Rollout rollout,
       long revision,
       Optional<ApplicationKeys> audience,
@@ -70,9 +112,10 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
     if (!reach.readBy(told).isEmpty()) {
       String subject =
           RolloutKeys.record(rollout.name())
-              + (told.equals(rollout.place()) ? "" : " " + told.target());
+              + (told.equals(rollout.place()) ? "" : " " + told.target())
+              + (FURTHER_EVENTS.contains(event) ? " " + event : "");
       found.accept(
-          new Notice.Candidate(revision, subject, () -> describe(rollout, revision, told)));
+          new Notice.Candidate(revision, subject, () -> describe(event, rollout, revision, told)));
     }
   }
 
@@ -84,7 +127,8 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
         .isEmpty();
   }
 
-  private Optional<Notice> describe(Rollout rollout, long revision, ApplicationKeys told) {
+  private Optional<Notice> describe(
+      String event, Rollout rollout, long revision, ApplicationKeys told) {
     MvccStore store = steps.member().store();
     RolloutReader reader =
         new RolloutReader(
@@ -100,7 +144,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
     boolean whole =
         reader.count(RolloutKeys.parts(rollout.draft().id())) == rollout.draft().parts();
     List<Change> changes = whole ? reader.changes(rollout.draft()) : List.of();
-    if (!rollout.hasEnded()
+    if (event.equals(Webhook.APPROVAL)
         && (rollout.draft().isRejected()
             || !steps
                 .approval(reader, changes)
@@ -119,13 +163,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
                 change.after().map(Value::bytes)));
       }
     }
-    String event =
-        switch (rollout.state()) {
-          case COMPLETED -> Webhook.COMPLETED;
-          case ROLLED_BACK -> Webhook.ROLLED_BACK;
-          default -> Webhook.APPROVAL;
-        };
-
+    boolean approved = event.equals(Webhook.APPROVED);
     return Optional.of(
         new Notice(
             event,
@@ -136,9 +174,12 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             names,
             rollout.draft().message(),
             // The reason can name the instances and keys of other applications.
-            isTarget ? ownWords(rollout.reason()) : "",
-            rollout.updatedMillis(),
-            "rollout/" + rollout.title() + "@" + rollout.draft().id()));
+            isTarget && !FURTHER_EVENTS.contains(event) ? ownWords(rollout.reason()) : "",
+            // The record does not have the time of an approval.
+            approved ? 0 : rollout.updatedMillis(),
+            "rollout/" + rollout.title() + "@" + rollout.draft().id(),
+            approved ? rollout.draft().approver() : "",
+            rollout.skippedApproval().filter(any -> !approved)));
   }
 
   private static String ownWords(String reason) {

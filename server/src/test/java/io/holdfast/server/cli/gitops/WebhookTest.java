@@ -2,11 +2,9 @@ package io.holdfast.server.cli.gitops;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.Drivers;
@@ -22,85 +20,69 @@ import io.holdfast.server.cli.admin.AdministrationCommands;
 import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.ops.MetricSource;
+import io.holdfast.server.webhook.ScriptedReceiver;
+import io.holdfast.server.webhook.ScriptedReceiver.Request;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Webhooks of one member. Every value contains "hunter". */
 @Tag("unit")
 @Tag("slow")
 @Timeout(300)
 class WebhookTest extends GitOpsFixture {
-  private final BlockingQueue<String> accepted = new LinkedBlockingQueue<>();
-  private final Set<String> paths = ConcurrentHashMap.newKeySet();
-  private volatile int status = 204;
-  private HttpServer receiver;
+  private ScriptedReceiver receiver;
 
   @BeforeEach
   void listen() throws IOException {
     prefix = "config/";
-    receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    receiver.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            int answer = status;
-            String body =
-                new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            paths.add(exchange.getRequestURI().getPath());
-            exchange.getResponseHeaders().add("Location", "/elsewhere");
-            if (answer == 204) {
-              accepted.add(body);
-            }
-            exchange.sendResponseHeaders(answer, -1);
-          }
-        });
-    receiver.start();
-    Files.writeString(
-        work.resolve("url"), "http://127.0.0.1:" + receiver.getAddress().getPort() + "/hunter\n");
+    receiver = new ScriptedReceiver();
+    Files.writeString(work.resolve("url"), receiver.url() + "\n");
   }
 
   @AfterEach
   void close() {
-    receiver.stop(0);
     admin("webhook delete chat").exits(0);
+    receiver.close();
   }
 
+  /** The events may be followed by further options. */
   private Result set(String application, String events) {
-    return run(
-            AdministrationCommands.all().get("webhook").get(),
-            "set",
-            "chat",
-            "--url-file=" + work.resolve("url"),
-            "--application=" + application,
-            "--events=" + events,
-            ROOT)
+    return admin(
+            "webhook set chat --application=" + application + " --events=" + events,
+            "--url-file=" + work.resolve("url"))
         .omits("hunter");
+  }
+
+  private static Result admin(String words, String lastWord) {
+    List<String> all = new ArrayList<>(List.of(words.split(" ", -1)));
+    all.addAll(List.of(lastWord, ROOT));
+    return run(AdministrationCommands.all().get(all.remove(0)).get(), all.toArray(String[]::new));
+  }
+
+  private static void awaitStatus(String text) throws Exception {
+    TestCluster.awaitTrue(text, () -> admin("webhook list").omits("hunter").out().contains(text));
   }
 
   /** Returns the next message's data, with its text. */
   private JsonObject next(String event) throws InterruptedException {
-    String body = accepted.poll(90, TimeUnit.SECONDS);
-    assertNotNull(body, event);
-    JsonObject message = new JsonObject(body);
+    JsonObject message = receiver.next();
+    String body = message.encode();
     assertFalse(body.contains("hunter"), body);
     assertEquals(event, message.getString("event"), body);
     return message.getJsonObject("data").put("text", message.getString("text"));
@@ -110,7 +92,7 @@ class WebhookTest extends GitOpsFixture {
   void aTeamHearsOfAnApprovalARollbackAndACompletion() throws Exception {
     String editor = user("erin", "shop", "editor", "*");
     requireApproval("shop,prod/");
-    set("shop", "approval,rolled-back,completed").exits(0);
+    set("shop", "approval,rolled-back,completed --text-format=slack").exits(0);
     admin("draft create free --application=shop --profile=dev --set=a=hunter").exits(0);
     admin(
             "draft create pool --application=shop --profile=prod --set=pool.size=hunter -m <!channel>`@all\n&more "
@@ -223,7 +205,7 @@ class WebhookTest extends GitOpsFixture {
 
   @Test
   void aFailingReceiverGetsEverythingLater() throws Exception {
-    status = 307;
+    receiver.close();
     String secret = set("late", "changed").exits(0).out();
     put("late/purged", "hunter");
     admin("config purge-history late").exits(0);
@@ -231,11 +213,10 @@ class WebhookTest extends GitOpsFixture {
       put("late/p" + number, "hunter");
     }
     store.compact(revision());
-    TestCluster.awaitTrue(
-        "the failure", () -> admin("webhook list").omits("hunter").out().contains("HTTP 307"));
-    assertEquals(1, failing());
+    awaitStatus("cannot connect");
+    assertEquals(1, metric("failing"));
     assertEquals(secret, set("late", "changed").out());
-    status = 204;
+    receiver.listen();
     assertTrue(next("changed").getString("detail").contains("no longer has"));
     Set<Object> names = new LinkedHashSet<>();
     while (names.size() < 70) {
@@ -243,9 +224,153 @@ class WebhookTest extends GitOpsFixture {
     }
     assertEquals(
         IntStream.range(0, 70).mapToObj(number -> "p" + number).toList(), List.copyOf(names));
-    assertEquals(Set.of("/hunter"), paths);
     TestCluster.awaitTrue("the recovery", () -> admin("webhook list").out().endsWith(", ok\n"));
-    assertEquals(0, failing());
+    assertEquals(0, metric("failing"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {307, 400, 500})
+  void aMessageThatFailsBlocksNoOther(int status) throws Exception {
+    String application = "status" + status;
+    receiver.respond(body -> body.contains("poison") ? status : 200);
+    set(application, "changed").exits(0);
+    put(application + "/poison", "hunter");
+    put(application + "/good", "hunter");
+    assertEquals("good", receiver.nextProperty());
+    awaitStatus("1 waiting for a retry");
+    admin("webhook list").says("failing", "HTTP " + status);
+    assertEquals(1, metric("waiting_messages"));
+
+    receiver.respond(body -> 202);
+    set(application, "changed").exits(0);
+    assertEquals("poison", receiver.nextProperty());
+    awaitStatus(", ok\n");
+    List<Request> all = receiver.requests();
+    assertEquals(all.get(0).id(), all.get(all.size() - 1).id());
+    assertEquals(List.of("/hunter"), all.stream().map(Request::path).distinct().toList());
+  }
+
+  @Test
+  void refusedMessagesBeyondTheLimitAreDroppedAndCounted() throws Exception {
+    receiver.respond(body -> body.contains("poison") ? 400 : 204);
+    set("flood", "changed").exits(0);
+    for (int number = 0; number < 103; number++) {
+      put("flood/poison" + number, "hunter");
+    }
+    put("flood/good", "hunter");
+    assertEquals("good", receiver.nextProperty());
+    awaitStatus("100 waiting for a retry; 3 dropped");
+    assertEquals(3, metric("dropped_messages"));
+  }
+
+  @Test
+  void aReceiverThatIsGoneDisablesTheWebhookUntilItIsSetAgain() throws Exception {
+    receiver.respond(body -> 410);
+    set("gone", "changed").exits(0);
+    put("gone/first", "hunter");
+    put("gone/second", "hunter");
+    awaitStatus("disabled since");
+    admin("webhook list").says("HTTP 410", "holdfast webhook set");
+    assertEquals(1, metric("disabled"));
+    assertEquals(1, receiver.requests().size());
+
+    receiver.respond(body -> 204);
+    set("gone", "changed").exits(0);
+    assertEquals("first", receiver.nextProperty());
+    assertEquals("second", receiver.nextProperty());
+    awaitStatus(", ok\n");
+  }
+
+  @Test
+  void retryAfterPausesTheWholeWebhook() throws Exception {
+    receiver.respond(body -> 429);
+    set("busy", "changed").exits(0);
+    put("busy/first", "hunter");
+    put("busy/second", "hunter");
+    awaitStatus("HTTP 429; 1 waiting for a retry; paused until");
+    assertEquals(1, receiver.requests().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"changed, R&D: 1 < 2 -> 3", "changed --text-format=slack, R&amp;D: 1 &lt; 2 -&gt; 3"})
+  void aReasonArrivesAsItsFormatShowsIt(String options, String shown) throws Exception {
+    set("lab", options).exits(0);
+    run(new PutCommand(), "config/lab/a", "hunter" + revision(), "-m", "R&D: 1 < 2 -> 3", ROOT)
+        .exits(0);
+    JsonObject change = next("changed");
+    assertEquals("R&D: 1 < 2 -> 3", change.getString("reason"));
+    assertTrue(change.getString("text").contains("Reason: `" + shown + "`"), change::encode);
+  }
+
+  @Test
+  void markdownHasNoMentions() throws Exception {
+    set("loud", "changed").exits(0);
+    run(new PutCommand(), "config/loud/a", "hunter", "-m", "<!here> @all <a|b> `", ROOT).exits(0);
+    String text = next("changed").getString("text");
+    assertTrue(text.contains("`<\u200b!here> @\u200ball <\u200ba|b> '`"), text);
+  }
+
+  @Test
+  void aWebhookOfOneProfileHearsOfItAndOfTheBaseLayer() throws Exception {
+    admin("application create only").exits(0);
+    set("only", "changed --profile=prdo")
+        .exits(0)
+        .says("no profile prdo; the profiles are dev, prod");
+    set("only", "changed --profile=*").exits(2);
+    set("only", "changed,completed --profile=prod").exits(0).omits("no profile");
+    put("only,dev/dev", "hunter");
+    admin("draft create tried --application=only --profile=dev --set=tried=hunter").exits(0);
+    admin("rollout start tried").exits(0);
+    put("only,prod/prod", "hunter");
+    put("only/base", "hunter");
+    assertEquals("prod", receiver.nextProperty());
+    assertEquals("base", receiver.nextProperty());
+    admin("webhook list").says("config/only/ in prod");
+  }
+
+  @Test
+  void aTeamHearsWhoHasApproved() throws Exception {
+    String editor = user("emil", "desk", "editor", "*");
+    requireApproval("desk,prod/");
+    set("desk", "approval,approved,completed").exits(0);
+    admin("draft create lamp --application=desk --profile=prod --set=a=hunter " + editor).exits(0);
+    admin("draft approve lamp").exits(0);
+    admin("rollout start lamp " + editor).exits(0);
+    next("approval");
+    JsonObject approved = next("approved");
+    assertEquals("root", approved.getString("approver"));
+    assertEquals(
+        "The draft `lamp` for `desk` in `prod` was approved.\nAuthor: `emil`\nApprover: `root`\nProperties: `a`\n"
+            + approved.getString("link"),
+        approved.getString("text"));
+    assertFalse(next("completed").containsKey("approvalSkipped"));
+  }
+
+  @Test
+  void aTeamHearsOfEachSkippedApproval() throws Exception {
+    requireApproval("pager,prod/");
+    set("pager", "changed,approval-skipped,completed").exits(0);
+    run(new PutCommand(), "config/pager,prod/a", "hunter", "--emergency", "-m", "outage", ROOT)
+        .exits(0);
+    for (String event : List.of("changed", "approval-skipped")) {
+      JsonObject direct = next(event);
+      assertEquals(
+          Map.of("user", "root", "reason", "outage"),
+          direct.getJsonObject("approvalSkipped").getMap());
+      assertTrue(
+          direct.getString("text").contains("Reason: `outage`\nApproval skipped by `root`\nhttp"),
+          direct::encode);
+    }
+    store.put(
+        "holdfast/instances/pager/1", "{\"id\":\"a1\",\"prefixes\":[\"config/pager,prod/\"]}");
+    admin("draft create fix --application=pager --profile=prod --set=a=hunter2 -m fix").exits(0);
+    admin("rollout start fix --stages=1 --report-timeout=1h --emergency -m asleep").exits(0);
+    String text = next("approval-skipped").getString("text");
+    assertTrue(text.contains("Reason: `fix`\nApproval skipped by `root`: `asleep`"), text);
+    admin("rollout promote fix").exits(0);
+    assertEquals(
+        "fix; asleep", next("changed").getJsonObject("approvalSkipped").getString("reason"));
+    assertEquals("asleep", next("completed").getJsonObject("approvalSkipped").getString("reason"));
   }
 
   @Test
@@ -283,7 +408,7 @@ class WebhookTest extends GitOpsFixture {
     }
   }
 
-  private static double failing() {
+  private static double metric(String name) {
     MetricFamilies families = new MetricFamilies();
     member
         .served()
@@ -292,7 +417,7 @@ class WebhookTest extends GitOpsFixture {
         .all(MetricSource.class)
         .forEach(source -> source.addTo(families));
     return families.list().stream()
-        .filter(one -> one.name.equals("holdfast_webhook_failing"))
+        .filter(one -> one.name.equals("holdfast_webhook_" + name))
         .findFirst()
         .orElseThrow()
         .samples

@@ -1,0 +1,212 @@
+package io.holdfast.server.webhook;
+
+import io.holdfast.server.input.WebhookProgress;
+import io.holdfast.server.input.WebhookProgress.Failures;
+import io.holdfast.server.input.WebhookProgress.Retry;
+import io.holdfast.server.webhook.Failure.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.DoubleSupplier;
+
+/**
+ * Decides when the messages of one webhook are attempted, and when they are dropped. It does no
+ * I/O, and gets the time of the wall clock from its caller.
+ */
+final class Schedule {
+  static final int WAITING_MAX = 100;
+
+  /** The delays between these attempts add up to more than three days. */
+  static final int ATTEMPTS_MAX = 13;
+
+  private static final long DELAY_MILLIS_MIN = 5_000;
+  private static final long DELAY_MILLIS_MAX = Duration.ofDays(1).toMillis();
+  private static final long PAUSE_MILLIS_MAX = Duration.ofMinutes(5).toMillis();
+  private static final long RECONNECT_MILLIS_MIN = 1_000;
+  private static final long RECONNECT_MILLIS_MAX = 30_000;
+  private static final long HELD_MILLIS_MAX = Duration.ofDays(3).toMillis();
+  private static final double JITTER = 0.1;
+
+  /** After a restore or a long shutdown, old messages still get this many attempts together. */
+  private static final int FAILURES_BEFORE_EXPIRY = 100;
+
+  private final DoubleSupplier random;
+  private final List<Retry> waiting;
+  private long revision;
+  private String subject;
+  private String error;
+  private long sinceMillis;
+  private long pausedUntilMillis;
+  private boolean disabled;
+  private long dropped;
+  private String cause;
+
+  /** A pause that is not stored, so that an unreachable receiver causes no writes. */
+  private long notBeforeMillis;
+
+  private int failuresInARow;
+
+  /** The random numbers are between 0 and 1. */
+  Schedule(WebhookProgress stored, DoubleSupplier random) {
+    this.random = random;
+    revision = stored.revision();
+    subject = stored.subject();
+    error = stored.error();
+    sinceMillis = stored.since().toEpochMilli();
+    waiting = new ArrayList<>(stored.failures().waiting());
+    pausedUntilMillis = stored.failures().pausedUntilMillis();
+    disabled = stored.failures().disabled();
+    dropped = stored.failures().dropped();
+    cause = stored.failures().cause();
+  }
+
+  WebhookProgress progress() {
+    return new WebhookProgress(
+        revision,
+        subject,
+        error,
+        Instant.ofEpochMilli(sinceMillis),
+        new Failures(
+            List.copyOf(waiting),
+            pausedUntilMillis,
+            disabled,
+            dropped,
+            waiting.isEmpty() && dropped == 0 ? "" : cause));
+  }
+
+  /** For a webhook that was set again: enables it, and makes all retries due. */
+  void resume() {
+    disabled = false;
+    pausedUntilMillis = 0;
+    dropped = 0;
+    waiting.replaceAll(
+        one -> new Retry(one.revision(), one.digest(), one.attempts(), one.firstMillis(), 0));
+  }
+
+  boolean mayAttempt(long now) {
+    return !disabled && now >= pausedUntilMillis && now >= notBeforeMillis;
+  }
+
+  /** The oldest message whose retry is due. */
+  Optional<Retry> due(long now) {
+    return waiting.stream().filter(one -> one.dueMillis() <= now).findFirst();
+  }
+
+  /** Moves the position past a message. */
+  void pass(long passedRevision, String passedSubject) {
+    revision = passedRevision;
+    subject = passedSubject;
+  }
+
+  /** Ends the retries of a message that was accepted, or is no longer wanted. */
+  void remove(Retry retry) {
+    waiting.remove(retry);
+  }
+
+  void drop(Retry retry) {
+    remove(retry);
+    dropped++;
+  }
+
+  void accepted(long now) {
+    sinceMillis = error.isEmpty() ? sinceMillis : now;
+    error = "";
+    failuresInARow = 0;
+    pausedUntilMillis = 0;
+    notBeforeMillis = 0;
+  }
+
+  /** Without any message to send, nothing is failing. */
+  void foundNoMessage(long now) {
+    if (waiting.isEmpty()) {
+      accepted(now);
+    }
+  }
+
+  void retryFailed(Retry retry, Failure failure, long now) {
+    failed(failure, now, true);
+    if (failure.kind() == Kind.GONE) {
+      return;
+    }
+    int attempts = retry.attempts() + 1;
+    if (attempts >= ATTEMPTS_MAX) {
+      drop(retry);
+    } else {
+      long due = now + delay(attempts, failure);
+      waiting.set(
+          waiting.indexOf(retry),
+          new Retry(retry.revision(), retry.digest(), attempts, retry.firstMillis(), due));
+    }
+  }
+
+  /**
+   * Returns whether the position may pass the first message after it, which then waits for a retry
+   * or is dropped. Otherwise, that message is attempted again after a pause.
+   *
+   * @param mayStore whether every leader would read the list of retries
+   */
+  boolean nextFailed(Message.Reference message, Failure failure, long now, boolean mayStore) {
+    failed(failure, now, mayStore);
+    if (failure.kind() == Kind.GONE) {
+      return false;
+    }
+    if (mayStore && failure.kind() != Kind.UNREACHABLE && makeRoom(failure)) {
+      waiting.add(new Retry(message.revision(), message.digest(), 1, now, now + delay(1, failure)));
+      return true;
+    }
+    if (mayStore
+        && failuresInARow >= FAILURES_BEFORE_EXPIRY
+        && now - Math.max(sinceMillis, message.timeMillis()) > HELD_MILLIS_MAX) {
+      dropped++;
+      notBeforeMillis = 0;
+      return true;
+    }
+    if (failure.kind() != Kind.UNREACHABLE) {
+      notBeforeMillis = now + pause(failure);
+    }
+    return false;
+  }
+
+  /** For a failure that concerns no particular message. */
+  void failed(Failure failure, long now, boolean mayStore) {
+    sinceMillis = error.isEmpty() ? now : sinceMillis;
+    error = failure.cause();
+    cause = failure.cause();
+    failuresInARow++;
+    disabled = failure.kind() == Kind.GONE;
+    if (failure.kind() == Kind.UNREACHABLE) {
+      notBeforeMillis =
+          now + backoff(RECONNECT_MILLIS_MIN, 2, failuresInARow, RECONNECT_MILLIS_MAX);
+    } else if (failure.kind() == Kind.OVERLOADED && mayStore) {
+      pausedUntilMillis = now + pause(failure);
+    }
+  }
+
+  /** A receiver that fails for every message is broken, and an outage must not drop messages. */
+  private boolean makeRoom(Failure failure) {
+    if (waiting.size() >= WAITING_MAX
+        && (failure.kind() == Kind.REFUSED || sinceMillis > waiting.get(0).firstMillis())) {
+      drop(waiting.get(0));
+    }
+    return waiting.size() < WAITING_MAX;
+  }
+
+  private long pause(Failure failure) {
+    return Math.max(
+        failure.retryAfter().toMillis(),
+        backoff(DELAY_MILLIS_MIN, 2, failuresInARow, PAUSE_MILLIS_MAX));
+  }
+
+  private long delay(int attempts, Failure failure) {
+    long millis = backoff(DELAY_MILLIS_MIN, 3, attempts, DELAY_MILLIS_MAX);
+    return Math.max(
+        failure.retryAfter().toMillis(),
+        millis - Math.round(millis * JITTER * random.getAsDouble()));
+  }
+
+  private static long backoff(long first, int factor, int failures, long max) {
+    return Math.round(Math.min((double) max, first * Math.pow(factor, failures - 1)));
+  }
+}
