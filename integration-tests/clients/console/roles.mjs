@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import {setTimeout as pause} from 'node:timers/promises';
 import {
-  DESK, PHONE, addUser, button, code, confirm, dialog, entries, link, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox,
+  DESK, PHONE, addUser, button, call, code, confirm, dialog, entries, link, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox,
   turnUsersOn, type,
 } from './visitor.mjs';
 
@@ -16,6 +16,7 @@ const write = values => post('apply', {changes: Object.entries(values).map(([key
 const findings = page.getByRole('list', {name: 'Refusals and warnings'});
 const tabs = () => page.getByRole('navigation', {name: 'Application'}).getByRole('link').allInnerTexts();
 const actions = () => main.locator('.title').getByRole('button').allInnerTexts();
+const rowsOf = async name => (await main.getByRole('table', {name}).locator('tbody tr').allInnerTexts()).map(text => text.replace(/\s+/g, ' ').trim());
 const assertMasked = async () => assert.doesNotMatch(await page.content(), /hunter/);
 
 async function become(user) {
@@ -86,6 +87,33 @@ await play({
     await see('needs the approval', main);
     assert.deepEqual(await actions(), ['Revise', 'Delete']);
     assert.equal((await stored(PROD))['pool/size'], '20');
+  },
+
+  async 'the editor sees who holds the locks of prod'() {
+    const own = 'holdfast/coordination/config/invoices,prod/';
+    const held = [
+      [161, `${own}locks/reports/daily/a1`, 'instance=7%40invoices-0 kind=exclusive'], [162, `${own}locks/reports/daily/a2`, ''],
+      [163, `${own}locks/exports/semaphore/1/holding/a3`, 'instance=%3Cb%3Einvoices-1'],
+      [164, `${own}elections/sender/a4`, '10.0.0.7'], [164, `${own}elections/a4`, 'instance=7%40invoices-0'],
+      [165, 'holdfast/services/config/@prod/invoices/one', '{"id":"one","address":"fd00::7","port":8080,"instance":"7@invoices-0"}'],
+      [165, 'holdfast/coordination/config/invoices,dev/locks/trial/a5', 'instance=laptop'],
+    ];
+    await Promise.all([161, 162, 163, 164, 165].map(ID => call('lease/grant', {ID, TTL: 3600})));
+    for (const [lease, key, text] of held) {
+      await call('kv/put', {key: btoa(key), value: btoa(text), lease});
+    }
+    await put(`${own}shedlock/dunning`, '2026-01-02T03:00:00Z 2999-01-02T04:00:00Z token instance=7%40invoices-0');
+    await open('locks-of/config/invoices,prod');
+    await see('Profile prod', main);
+    assert.deepEqual(await rowsOf('Locks in prod'),
+      ['exports semaphore with 1 permit <b>invoices-1 lease a3', 'reports/daily 7@invoices-0 lease a1 unnamed instance lease a2']);
+    assert.deepEqual(await rowsOf('Leaders in prod'), ['sender 7@invoices-0 value 10.0.0.7 lease a4']);
+    assert.match(String(await rowsOf('Scheduled jobs in prod')), /^dunning ShedLock 7@invoices-0 .*2026.* held until .*2999/);
+    assert.deepEqual(await rowsOf('Service instances in prod'), ['7@invoices-0 [fd00::7]:8080 one']);
+    assert.doesNotMatch(await main.innerText(), /laptop/);
+    await lookAtBothSizes('roles-locks');
+    await call('lease/revoke', {ID: 161});
+    await see('unnamed instance', main.locator('td[data-label="Held by"]'));
   },
 
   async 'the viewer sees the draft, and nothing that would be refused'() {

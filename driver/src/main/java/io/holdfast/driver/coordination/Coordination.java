@@ -99,7 +99,7 @@ public final class Coordination implements AutoCloseable {
 
   /** Returns the application's elections. */
   public Elections elections() {
-    return name -> Election.of(connection, key("elections/", name));
+    return name -> Election.of(connection, key(CoordinationKeys.ELECTIONS, name));
   }
 
   /** Returns the services of the profile, among which only this application can be registered. */
@@ -128,17 +128,17 @@ public final class Coordination implements AutoCloseable {
   private final class OwnLocks implements Locks {
     @Override
     public StoreLock lock(String name) {
-      return locks.lock(key("locks/", name));
+      return locks.lock(key(CoordinationKeys.LOCKS, name));
     }
 
     @Override
     public StoreReadWriteLock readWriteLock(String name) {
-      return locks.readWriteLock(key("locks/", name));
+      return locks.readWriteLock(key(CoordinationKeys.LOCKS, name));
     }
 
     @Override
     public StoreSemaphore semaphore(String name, int permits) {
-      return locks.semaphore(key("locks/", name), permits);
+      return locks.semaphore(key(CoordinationKeys.LOCKS, name), permits);
     }
 
     @Override

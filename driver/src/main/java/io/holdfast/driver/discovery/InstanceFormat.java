@@ -11,12 +11,14 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * How instances are stored: under {@code root/service/id}, service and id escaped as in URLs, as
- * {@code {"id":"...","address":"...","port":1,"metadata":{"name":"value"}}}. Further members are
- * left to later versions and other programs.
+ * {@code {"id":"...","address":"...","port":1,"metadata":{"name":"value"}}}. An application's
+ * instance adds its name as {@code "instance"}. Further members are left to later versions and
+ * other programs.
  */
 final class InstanceFormat {
   private InstanceFormat() {}
@@ -26,10 +28,11 @@ final class InstanceFormat {
     return CoordinationKeys.escape(name);
   }
 
-  static Bytes write(ServiceInstance instance) {
+  static Bytes write(ServiceInstance instance, Optional<String> name) {
     Map<String, Object> json = JsonText.object("id", instance.id(), "address", instance.address());
     json.put("port", instance.port());
     json.put("metadata", new TreeMap<>(instance.metadata()));
+    name.ifPresent(known -> json.put("instance", known));
     return Bytes.utf8(JsonText.of(json));
   }
 

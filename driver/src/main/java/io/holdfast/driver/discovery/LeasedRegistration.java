@@ -160,7 +160,8 @@ final class LeasedRegistration implements Registration {
   }
 
   private synchronized TxnRequest write(long leaseId) {
-    PutRequest put = PutRequest.of(key, InstanceFormat.write(instance)).withLease(leaseId);
+    PutRequest put =
+        PutRequest.of(key, InstanceFormat.write(instance, recipes.instance())).withLease(leaseId);
     return first
         ? TxnRequest.of(put)
         : TxnRequest.when(Compare.unchangedSince(key, expectedRevision))

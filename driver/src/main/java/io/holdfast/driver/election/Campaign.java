@@ -16,7 +16,9 @@ import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.RangeResult;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.InstanceName;
 import io.holdfast.driver.shared.internal.OpenRecipes;
 import io.holdfast.driver.shared.internal.Retries;
 import io.holdfast.driver.shared.internal.Threads;
@@ -170,6 +172,16 @@ final class Campaign {
           TxnRequest.when(Compare.missing(key))
               .then(PutRequest.of(key, proclamation).withLease(lease.id()))
               .otherwise(RangeRequest.of(KeyRange.single(key)));
+      String folder = CoordinationKeys.electionsOf(name);
+      Optional<String> instance = recipes.instance();
+      if (!folder.isEmpty() && instance.isPresent()) {
+        // The candidate's own value belongs to the application.
+        write =
+            write.then(
+                PutRequest.of(
+                        folder + Long.toHexString(lease.id()), InstanceName.field(instance.get()))
+                    .withLease(lease.id()));
+      }
       Optional<Bytes> former = formerKey;
       if (former.isPresent()) {
         write = write.then(DeleteRequest.of(KeyRange.single(former.get())));

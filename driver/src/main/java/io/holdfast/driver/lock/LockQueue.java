@@ -12,6 +12,8 @@ import io.holdfast.driver.OperationResult;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.RangeResult;
 import io.holdfast.driver.shared.internal.Contenders;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
+import io.holdfast.driver.shared.internal.InstanceName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,7 +61,7 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
    */
   record Sight(long revision, Optional<KeyRange> obstacle, long searchedTo) {}
 
-  // With their values, which are empty where locks are: some servers leave out the lease otherwise.
+  // With their values, which are short where locks are: some servers leave out the lease otherwise.
 
   /** Usually the newest key is a rival; only other things below the same name need a search. */
   private static final int FIRST_PAGE = 4;
@@ -105,6 +107,16 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
 
   Bytes key(long leaseId) {
     return Bytes.utf8(keys + Long.toHexString(leaseId));
+  }
+
+  /** The value of a holder's or a waiter's key. */
+  Bytes value(Optional<String> instance) {
+    if (instance.isEmpty()) {
+      return Bytes.EMPTY;
+    }
+    boolean exclusive = seats.isEmpty() && rivals.equals(List.of(keys));
+    return Bytes.utf8(
+        InstanceName.field(instance.get()) + (exclusive ? " " + CoordinationKeys.EXCLUSIVE : ""));
   }
 
   /** That nobody uses the semaphore with another number of permits. */

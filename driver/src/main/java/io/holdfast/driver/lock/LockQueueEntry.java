@@ -18,6 +18,7 @@ import io.holdfast.driver.RangeResult;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
 import io.holdfast.driver.shared.internal.Failures;
+import io.holdfast.driver.shared.internal.OpenRecipes;
 import io.holdfast.driver.shared.internal.Threads;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,6 +45,7 @@ final class LockQueueEntry {
 
   private final Connection connection;
   private final LockQueue line;
+  private final Bytes value;
   private final Consumer<LockQueueEntry> onEnd;
 
   /** Completes when the place is lost, exceptionally when it is given up; the first one counts. */
@@ -63,6 +65,7 @@ final class LockQueueEntry {
   LockQueueEntry(Connection connection, LockQueue line, Consumer<LockQueueEntry> onEnd) {
     this.connection = connection;
     this.line = line;
+    this.value = line.value(OpenRecipes.of(connection).instance());
     this.onEnd = onEnd;
   }
 
@@ -112,7 +115,7 @@ final class LockQueueEntry {
     TxnRequest entry =
         TxnRequest.when(line.conditions())
             .then(line.looks(0).toArray(Operation[]::new))
-            .then(PutRequest.of(key, Bytes.EMPTY).withLease(granted.id()))
+            .then(PutRequest.of(key, value).withLease(granted.id()))
             .otherwise(line.question());
     return connection.async().txn(entry).thenApply(this::entered);
   }
@@ -192,7 +195,7 @@ final class LockQueueEntry {
         TxnRequest.when(guard())
             .then(
                 DeleteRequest.of(KeyRange.single(key)),
-                PutRequest.of(seat, Bytes.EMPTY).withLease(lease.id()));
+                PutRequest.of(seat, value).withLease(lease.id()));
     return connection.async().txn(sitDown).thenApply(answer -> seated(seat, answer));
   }
 

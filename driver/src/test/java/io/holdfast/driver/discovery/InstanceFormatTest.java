@@ -10,6 +10,7 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyValue;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,8 @@ class InstanceFormatTest {
   void theFormIsWhatTheManualSays() {
     assertEquals(
         "{\"id\":\"a1\",\"address\":\"10.0.0.7\",\"port\":8080,\"metadata\":{\"a\":\"\",\"zone\":\"b\"}}",
-        InstanceFormat.write(PLAIN.withMetadata(Map.of("zone", "b", "a", ""))).asUtf8());
+        InstanceFormat.write(PLAIN.withMetadata(Map.of("zone", "b", "a", "")), Optional.empty())
+            .asUtf8());
     assertEquals(
         "10.0.0.7%3A80%2Fa%20b%2A%2B~%C3%A9", InstanceFormat.escape("10.0.0.7:80/a b*+~é"));
   }
@@ -64,7 +66,7 @@ class InstanceFormatTest {
       ServiceInstance instance =
           new ServiceInstance(
               texts[0], texts[1], 1 + random.nextInt(65535), Map.of(texts[2], texts[3]));
-      Bytes written = InstanceFormat.write(instance);
+      Bytes written = InstanceFormat.write(instance, Optional.of("4711@shop-0"));
       String because = "seed " + seed + ": " + written;
       assertEquals(instance, read(InstanceFormat.escape(instance.id()), written), because);
       JsonNode tree = jackson.readTree(written.toByteArray());
@@ -107,7 +109,8 @@ class InstanceFormatTest {
         "{\"id\":\"a1\",\"address\":\"h\",\"port\":80,\"metadata\":{\"n\":1}}", "metadata \"n\"");
     Bytes latin1 = Bytes.of(new byte[] {'"', (byte) 0xe9, '"'});
     assertThrows(HoldfastException.class, () -> read("a1", latin1));
-    assertThrows(HoldfastException.class, () -> read("%zz", InstanceFormat.write(PLAIN)));
+    assertThrows(
+        HoldfastException.class, () -> read("%zz", InstanceFormat.write(PLAIN, Optional.empty())));
   }
 
   @Test

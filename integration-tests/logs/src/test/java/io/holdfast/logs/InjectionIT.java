@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +45,9 @@ class InjectionIT {
       writeSettings(cluster);
       try (JavaProcess application = start()) {
         application.await("coordinating");
-        assertEquals(4, keys(root));
+        assertEquals(5, keys(root));
+        // The injected lock and registration, and a second key of the candidate.
+        assertEquals(3, named(root));
         String log = application.stop();
         assertEquals(0, keys(root), log);
         assertFalse(log.contains("Exception") || log.contains("readiness is DOWN"), log);
@@ -61,6 +64,13 @@ class InjectionIT {
   private static long keys(Connection root) {
     return root.range(KeyRange.prefix("holdfast/coordination/config/shop,prod/")).count()
         + root.range(KeyRange.prefix("holdfast/services/config/@prod/shop/")).count();
+  }
+
+  private static long named(Connection root) {
+    return Stream.of("holdfast/coordination/", "holdfast/services/")
+        .flatMap(prefix -> root.range(KeyRange.prefix(prefix)).keyValues().stream())
+        .filter(one -> one.value().asUtf8().contains("shop-7"))
+        .count();
   }
 
   /** A credentials provider takes the place of the password file. */
@@ -97,6 +107,7 @@ class InjectionIT {
         directory,
         List.of(
             "-Dmp.config.profile=prod",
+            "-Dholdfast.config.instance=shop-7",
             "-Dholdfast.config.local-cache=false",
             "-Dholdfast.config.startup-timeout=2m",
             "-cp",

@@ -87,6 +87,12 @@ class CreatedApplicationIT extends WithStore {
               .register("shop", ServiceInstance.of("one", "127.0.0.1", 80))
               .awaitListed(TIMEOUT));
       assertEquals("prod", bean(Coordination.class).profile());
+      // The holder has the name that the instance reports.
+      String name = ProcessHandle.current().pid() + "@";
+      awaitOutput("holdfast get --prefix holdfast/instances/shop/", "\"instance\":\"" + name);
+      awaitOutput(
+          "holdfast get --prefix holdfast/coordination/config/shop,prod/locks/",
+          "instance=" + name.replace("@", "%40"));
       context.close();
       String left = run("holdfast get --prefix holdfast/ --keys-only");
       assertFalse(left.contains("/coordination/") || left.contains("/services/"), left);

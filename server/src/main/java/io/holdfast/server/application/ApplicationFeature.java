@@ -24,6 +24,8 @@ public final class ApplicationFeature implements GrpcFeature {
         Rpc.forUsers("application/create", ApplicationsGrpc.getCreateMethod()),
         Rpc.forUsers("application/describe", ApplicationsGrpc.getDescribeMethod(), Trait.READ_ONLY),
         Rpc.forUsers("application/list", ApplicationsGrpc.getListMethod(), Trait.READ_ONLY),
+        Rpc.forUsers(
+            "application/coordination", ApplicationsGrpc.getCoordinationMethod(), Trait.READ_ONLY),
         Rpc.forUsers("application/promote", ApplicationsGrpc.getPromoteMethod()),
         Rpc.forRoot("application/delete", ApplicationsGrpc.getDeleteMethod()));
   }

@@ -100,7 +100,7 @@ public class ApplicationResource {
                     List.copyOf(done.getPartsList()), Bodies.Finding.of(done.getFindingsList())));
   }
 
-  private static String required(String name) {
+  static String required(String name) {
     if (name == null) {
       throw Problem.invalidParameter("name", "is required");
     }

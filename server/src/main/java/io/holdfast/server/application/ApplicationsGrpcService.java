@@ -1,6 +1,8 @@
 package io.holdfast.server.application;
 
 import io.grpc.stub.StreamObserver;
+import io.holdfast.api.holdfastpb.ApplicationCoordinationRequest;
+import io.holdfast.api.holdfastpb.ApplicationCoordinationResponse;
 import io.holdfast.api.holdfastpb.ApplicationCreateRequest;
 import io.holdfast.api.holdfastpb.ApplicationCreateResponse;
 import io.holdfast.api.holdfastpb.ApplicationDeleteRequest;
@@ -156,6 +158,25 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
                   now(
                       new Descriptions(context, store, call.caller())
                           .describe(keys, spring, request.getCaFile(), members)));
+        },
+        (header, response) -> response.setHeader(header).build());
+  }
+
+  @Override
+  public void coordination(
+      ApplicationCoordinationRequest request,
+      StreamObserver<ApplicationCoordinationResponse> observer) {
+    Answers.send(
+        observer,
+        () -> {
+          Call call = Call.current();
+          ApplicationKeys keys = keysOf(request.getPrefix(), request.getName());
+          return read(
+              call,
+              store ->
+                  new Response<>(
+                      context.member().header(store.revision()),
+                      new CoordinationState(context.member(), store, keys).readAs(call.caller())));
         },
         (header, response) -> response.setHeader(header).build());
   }

@@ -118,6 +118,8 @@ class SameRightsTest {
           "/api/v1/application",
           "/api/v1/applications",
           "/api/v1/promotions",
+          // CoordinationStateTest covers who sees locks and services.
+          "/api/v1/application-coordination",
           // HistoryCommandsTest covers these two.
           "/api/v1/application-history",
           "/api/v1/application-history/rollback",

@@ -257,7 +257,7 @@ final class SampleRequests {
   private void ofApplications() {
     String service = "holdfastpb.Applications";
     add(service + "/Create", "", () -> List.of(newApplication()));
-    add(service, "{\"prefix\":\"own/\",\"name\":\"none\"}", "Describe");
+    add(service, "{\"prefix\":\"own/\",\"name\":\"none\"}", "Describe", "Coordination");
     add(service, "{}", "List");
     add(service + "/Promote", "", () -> List.of(promotion()));
     add(service + "/Delete", "", () -> List.of(applicationOfRoot()));
@@ -448,6 +448,7 @@ final class SampleRequests {
             "GET /api/v1/instances",
             "GET /api/v1/applications",
             "GET /api/v1/application?name=none&prefix=own/",
+            "GET /api/v1/application-coordination?name=none&prefix=own/",
             "POST /api/v1/application-grants?role=app&application=app&as=viewer",
             "GET /api/v1/members",
             "GET /api/v1/backups",

@@ -11,6 +11,8 @@ import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.shared.internal.InstanceName;
+import io.holdfast.driver.shared.internal.OpenRecipes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -35,8 +37,14 @@ public final class JobClaims {
 
   /** The value of a job's key. The token identifies one run. */
   public record Claim(Instant from, Instant until, String token) {
-    private Bytes encode() {
-      return Bytes.utf8(from + " " + until + " " + token);
+    private Bytes encode(Optional<String> instance) {
+      return Bytes.utf8(
+          from
+              + " "
+              + until
+              + " "
+              + token
+              + instance.map(name -> " " + InstanceName.field(name)).orElse(""));
     }
   }
 
@@ -152,7 +160,9 @@ public final class JobClaims {
         Compare unchanged =
             Compare.unchangedSince(key, stored.map(KeyValue::modRevision).orElse(0L));
         if (connection
-            .txn(TxnRequest.when(unchanged).then(PutRequest.of(key, wanted.encode())))
+            .txn(
+                TxnRequest.when(unchanged)
+                    .then(PutRequest.of(key, wanted.encode(OpenRecipes.of(connection).instance()))))
             .succeeded()) {
           return Optional.of(wanted);
         }

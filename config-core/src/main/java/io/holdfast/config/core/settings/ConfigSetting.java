@@ -184,7 +184,7 @@ public enum ConfigSetting {
   INSTANCE(
       "holdfast.config.instance",
       "",
-      "Instance name in the report. Defaults to the process ID and host name, as in"
+      "Instance name in the report, and as the holder of locks. Defaults to the process ID and host name, as in"
           + " `4711@shop-0`."),
   /** What the stages of a rollout select by. */
   LABELS(

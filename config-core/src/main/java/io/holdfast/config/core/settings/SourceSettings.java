@@ -43,6 +43,7 @@ import java.util.stream.Stream;
  * @param listed the properties that the application lists as live or as requiring a restart
  * @param schema what the schema is published for, if it is
  * @param coordinationProfile the profile of locks, elections and services, if it is set
+ * @param instance the name of this instance, if it is set
  * @param temporary whether the store ends with the process
  */
 public record SourceSettings(
@@ -68,6 +69,7 @@ public record SourceSettings(
     ListedProperties listed,
     Optional<SchemaTarget> schema,
     Optional<String> coordinationProfile,
+    Optional<String> instance,
     boolean temporary) {
   public static final String QUARKUS_APPLICATION = "quarkus.application.name";
 
@@ -137,6 +139,7 @@ public record SourceSettings(
                 ? schemaTarget(settings, layers)
                 : Optional.empty(),
             coordinationProfile,
+            settings.given(ConfigSetting.INSTANCE.key()),
             use == StoreUse.Extent.TEMPORARY));
   }
 
@@ -150,7 +153,8 @@ public record SourceSettings(
         keys.isShared() && !temporary ? "" : keys.application(),
         coordinationProfile.map(List::of).orElseGet(this::environments),
         temporary && RunMode.current(layers.profiles()) != RunMode.DEV,
-        readOnly);
+        readOnly,
+        instance.orElse(""));
   }
 
   /** In a group such as prod+mysql, the environment is the profile that names the user. */

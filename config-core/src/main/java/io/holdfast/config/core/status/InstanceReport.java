@@ -13,13 +13,12 @@ import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.driver.shared.internal.InstanceName;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.rollout.RestartConsent;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -426,7 +425,7 @@ public final class InstanceReport implements AutoCloseable {
   }
 
   private String instanceName() {
-    return names.instance().orElseGet(() -> ProcessHandle.current().pid() + "@" + hostName());
+    return names.instance().orElseGet(InstanceName::ofProcess);
   }
 
   private List<String> prefixes() {
@@ -487,14 +486,6 @@ public final class InstanceReport implements AutoCloseable {
     return text.codePointCount(0, text.length()) <= TEXT_MAX
         ? text
         : text.substring(0, text.offsetByCodePoints(0, TEXT_MAX)) + "...";
-  }
-
-  private static String hostName() {
-    try {
-      return InetAddress.getLocalHost().getHostName();
-    } catch (UnknownHostException unresolved) {
-      return System.getenv().getOrDefault("HOSTNAME", "localhost");
-    }
   }
 
   /** Takes the report back if the store answers at once; otherwise it goes with its lease. */

@@ -17,6 +17,15 @@ public record CoordinationKeys(String root, String application) {
   /** The profile of an application that has none. */
   public static final String DEFAULT_PROFILE = "default";
 
+  /** The folder of the locks, below {@link #own(String)}. */
+  public static final String LOCKS = "locks/";
+
+  /** The folder of the elections. Its own keys, one for each lease, name the candidates. */
+  public static final String ELECTIONS = "elections/";
+
+  /** A field in a lock's value. Without it, the name {@code a/read} would look like a read lock. */
+  public static final String EXCLUSIVE = "kind=exclusive";
+
   private static final String OWN = "holdfast/coordination/";
   private static final String SERVICES = "holdfast/services/";
 
@@ -26,6 +35,14 @@ public record CoordinationKeys(String root, String application) {
 
   static boolean contains(String key) {
     return key.startsWith(OWN) || key.startsWith(SERVICES);
+  }
+
+  /** Returns the folder of an application's election, or an empty text for any other election. */
+  public static String electionsOf(String election) {
+    int end = election.indexOf('/', election.indexOf(',')) + 1;
+    return election.startsWith(OWN) && election.startsWith(ELECTIONS, end)
+        ? election.substring(0, end) + ELECTIONS
+        : "";
   }
 
   /** What the application's own keys start with, in all profiles. */

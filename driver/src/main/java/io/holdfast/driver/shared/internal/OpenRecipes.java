@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +20,7 @@ public final class OpenRecipes {
 
   private final Map<Object, Runnable> closers = new ConcurrentHashMap<>();
   private volatile boolean closedWithConnection;
+  private volatile Optional<String> instance = Optional.empty();
 
   /** Another driver's connection keeps no such list, so nothing closes its recipes. */
   public static OpenRecipes of(Connection connection) {
@@ -27,6 +29,15 @@ public final class OpenRecipes {
     } catch (HoldfastException otherDriver) {
       return new OpenRecipes();
     }
+  }
+
+  /** Names the instance that the connection belongs to. Recipes write that into their keys. */
+  public void belongTo(String name) {
+    instance = Optional.of(name);
+  }
+
+  public Optional<String> instance() {
+    return instance;
   }
 
   /** The closer may block. One that several recipes share runs once. */

@@ -5,6 +5,7 @@ import io.holdfast.driver.Drivers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 
 /**
@@ -15,6 +16,7 @@ import java.util.Properties;
  * @param profiles the profile to coordinate in, or several if that is ambiguous
  * @param test whether the store was started for a test
  * @param readOnly whether libraries must not write on their own
+ * @param instance the name of this instance; empty for the default
  */
 public record SharedSettings(
     String url,
@@ -23,7 +25,20 @@ public record SharedSettings(
     String application,
     List<String> profiles,
     boolean test,
-    boolean readOnly) {
+    boolean readOnly,
+    String instance) {
+  /** Creates the settings of an instance with the default name, as earlier starters do. */
+  public SharedSettings(
+      String url,
+      Map<String, String> properties,
+      String root,
+      String application,
+      List<String> profiles,
+      boolean test,
+      boolean readOnly) {
+    this(url, properties, root, application, profiles, test, readOnly, "");
+  }
+
   /** The names of the driver's properties never begin with an at sign. */
   public Map<String, String> toMap() {
     Map<String, String> all = new HashMap<>(properties);
@@ -33,6 +48,7 @@ public record SharedSettings(
     all.put("@profiles", String.join(",", profiles));
     all.put("@test", Boolean.toString(test));
     all.put("@readOnly", Boolean.toString(readOnly));
+    all.put("@instance", instance);
     return all;
   }
 
@@ -47,7 +63,8 @@ public record SharedSettings(
         (String) all.get("@application"),
         List.of(((String) all.get("@profiles")).split(",", -1)),
         "true".equals(all.get("@test")),
-        "true".equals(all.get("@readOnly")));
+        "true".equals(all.get("@readOnly")),
+        Objects.toString(all.get("@instance"), ""));
   }
 
   /** Opens a connection, which sends nothing yet. */
@@ -64,9 +81,12 @@ public record SharedSettings(
 
   /**
    * Opens a connection that stays with one member, because each instance of a fleet may have one.
+   * Its locks, candidates and registrations carry the name of this instance.
    */
   public Connection connectToOneMember() {
-    return connect(Map.of("stickyHost", "true", "rebalanceTime", "5m"));
+    Connection connection = connect(Map.of("stickyHost", "true", "rebalanceTime", "5m"));
+    OpenRecipes.of(connection).belongTo(instance.isEmpty() ? InstanceName.ofProcess() : instance);
+    return connection;
   }
 
   /**

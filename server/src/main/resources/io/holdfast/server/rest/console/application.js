@@ -1,5 +1,6 @@
 // The frame around the pages of one application. Each of its tabs is a page of the console.
 import {describe, encryptionBadge, isReadable} from './catalog.js';
+import {coordinationTab} from './coordination.js';
 import {address, ask, bar, element, field, input, note} from './dom.js';
 import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportScopes, reportsNote} from './instances.js';
 import {textTab} from './lines.js';
@@ -23,6 +24,7 @@ const TABS = {
   'history-of': {title: 'History', render: historyTab, isOffered: place => mayRead({prefix: layerOf(place)})},
   'import-into': {title: 'Import', render: importTab, isOffered: place => mayCreateIn(layerOf(place))},
   instances: {title: 'Instances', render: instancesTab, isOffered: place => reportScopes(place.application).length > 0},
+  'locks-of': {title: 'Locks and services', render: coordinationTab, isOffered: place => mayRead({prefix: `${REPORTS}${place.application}/`})},
   'rollouts-of': {title: 'Rollouts', render: rolloutsTab},
   setup: {title: 'Setup', render: setupTab},
 };

@@ -202,6 +202,7 @@ class QuarkusGuidesIT {
             .asUtf8()
             .split(" ", -1);
     assertEquals(Instant.parse(claim[0]).plusSeconds(1), Instant.parse(claim[1]));
+    assertTrue(claim[3].matches("instance=\\d+%40.+"), claim[3]);
   }
 
   private static List<Long> ticks(String job) {

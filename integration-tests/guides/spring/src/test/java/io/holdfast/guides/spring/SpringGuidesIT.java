@@ -104,6 +104,10 @@ class SpringGuidesIT {
     leaving.getBean(Invoices.class).send();
     staying.getBean(Invoices.class).send();
     assertEquals(1, Invoices.SENT.get());
+    Coordination own = staying.getBean(Coordination.class);
+    String claim =
+        own.connection().get(own.prefix() + "shedlock/invoices").orElseThrow().value().asUtf8();
+    assertTrue(claim.contains(" instance=" + ProcessHandle.current().pid() + "%40"), claim);
   }
 
   @Test

@@ -1,0 +1,53 @@
+package io.holdfast.server.application;
+
+import com.google.common.base.Splitter;
+import io.holdfast.driver.shared.internal.InstanceName;
+import io.holdfast.server.mvcc.KeyValue;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Reads the keys that instances write for coordination. They may hold any bytes. */
+final class StoredText {
+  private static final int SHOWN_CHARS_MAX = 200;
+  private static final int VALUE_BYTES_MAX = 4096;
+  private static final Pattern LITERAL_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
+
+  private StoredText() {}
+
+  /** Returns what follows the folder in a key. */
+  static String nameIn(String folder, KeyValue pair) {
+    return new String(pair.key(), StandardCharsets.UTF_8).substring(folder.length());
+  }
+
+  /** Returns the beginning of a value. */
+  static String valueOf(KeyValue pair) {
+    return new String(
+        pair.value(), 0, Math.min(pair.value().length, VALUE_BYTES_MAX), StandardCharsets.UTF_8);
+  }
+
+  static List<String> fieldsOf(KeyValue pair) {
+    return Splitter.on(' ').splitToList(valueOf(pair));
+  }
+
+  /** Returns the name of the instance that wrote a value, or an empty text. */
+  static String instanceIn(KeyValue pair) {
+    return fieldsOf(pair).stream()
+        .filter(field -> field.startsWith(InstanceName.FIELD))
+        .findFirst()
+        .map(field -> unescaped(field.substring(InstanceName.FIELD.length())))
+        .orElse("");
+  }
+
+  static String unescaped(String text) {
+    String valid = LITERAL_PERCENT.matcher(text).replaceAll("%25").replace("+", "%2B");
+    return shortened(URLDecoder.decode(valid, StandardCharsets.UTF_8));
+  }
+
+  static String shortened(String text) {
+    return text.codePointCount(0, text.length()) <= SHOWN_CHARS_MAX
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARS_MAX)) + "...";
+  }
+}
