@@ -200,7 +200,7 @@ await play({
     await see('Restart required for');
     await lookAtBothSizes('instances-waiting');
     await button('Restart waiting instances').press('Enter');
-    await textbox('Reason').fill('the old value');
+    await textbox('Reason (optional)').fill('the old value');
     await lookAtBothSizes('restart');
     await page.keyboard.press('Enter');
     await state('restarting');
