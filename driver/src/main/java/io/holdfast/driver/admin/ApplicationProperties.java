@@ -1,5 +1,6 @@
 package io.holdfast.driver.admin;
 
+import io.holdfast.driver.rollout.Deadline;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,13 +10,25 @@ import java.util.Optional;
  * @param layers the layers, highest priority first
  * @param unreadableLayers the layers that are omitted because the user may not read them
  * @param versions the IDs of the schemas in effect
+ * @param deadlines of the temporary changes in these layers that are not undone yet
  */
 public record ApplicationProperties(
     long revision,
     List<String> layers,
     List<String> unreadableLayers,
     List<String> versions,
-    List<Property> properties) {
+    List<Property> properties,
+    List<Deadline> deadlines) {
+
+  /** Creates one without temporary changes. */
+  public ApplicationProperties(
+      long revision,
+      List<String> layers,
+      List<String> unreadableLayers,
+      List<String> versions,
+      List<Property> properties) {
+    this(revision, layers, unreadableLayers, versions, properties, List.of());
+  }
 
   /**
    * A key that gives a property a value.
@@ -56,5 +69,6 @@ public record ApplicationProperties(
     unreadableLayers = List.copyOf(unreadableLayers);
     versions = List.copyOf(versions);
     properties = List.copyOf(properties);
+    deadlines = List.copyOf(deadlines);
   }
 }

@@ -113,10 +113,28 @@ final class StoreRollouts implements Rollouts {
 
   @Override
   public Rollout create(Draft draft) {
+    return create(RolloutsGrpc.getCreateDraftMethod(), draft, 0);
+  }
+
+  @Override
+  public Rollout createTemporary(Draft draft, Duration duration) {
+    return create(RolloutsGrpc.getCreateTemporaryDraftMethod(), draft, duration.toMillis());
+  }
+
+  @Override
+  public Rollout cancelDeadline(String name) {
+    return change("cancelDeadline", RolloutsGrpc.getCancelDeadlineMethod(), named(name));
+  }
+
+  private Rollout create(
+      MethodDescriptor<CreateDraftRequest, RolloutResponse> method,
+      Draft draft,
+      long durationMillis) {
     return change(
         "create",
-        RolloutsGrpc.getCreateDraftMethod(),
+        method,
         CreateDraftRequest.newBuilder()
+            .setDurationMillis(durationMillis)
             .setName(draft.name())
             .setTarget(draft.target())
             .setMessage(draft.message())

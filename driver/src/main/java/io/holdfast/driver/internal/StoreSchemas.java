@@ -304,7 +304,8 @@ final class StoreSchemas implements Schemas {
         response.getLayersList(),
         response.getUnreadableLayersList(),
         response.getVersionsList(),
-        response.getPropertiesList().stream().map(one -> property(one, reveal)).toList());
+        response.getPropertiesList().stream().map(one -> property(one, reveal)).toList(),
+        response.getDeadlinesList().stream().map(RolloutMessages::deadline).toList());
   }
 
   private static ApplicationProperties.Property property(EffectiveProperty one, boolean reveal) {

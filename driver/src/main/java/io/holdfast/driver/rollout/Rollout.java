@@ -84,6 +84,7 @@ public record Rollout(
    * @param author empty without authentication
    * @param needsApproval whether it cannot start yet for that reason; false in a listing
    * @param rejection present from a rejection until the next approval
+   * @param deadline present for a temporary change
    */
   public record Content(
       String id,
@@ -95,7 +96,34 @@ public record Rollout(
       List<String> layers,
       Optional<String> approver,
       boolean needsApproval,
-      Optional<Rejection> rejection) {
+      Optional<Rejection> rejection,
+      Optional<Deadline> deadline) {
+    /** Creates one without a deadline. */
+    public Content(
+        String id,
+        String target,
+        String message,
+        Optional<String> author,
+        Instant created,
+        int keys,
+        List<String> layers,
+        Optional<String> approver,
+        boolean needsApproval,
+        Optional<Rejection> rejection) {
+      this(
+          id,
+          target,
+          message,
+          author,
+          created,
+          keys,
+          layers,
+          approver,
+          needsApproval,
+          rejection,
+          Optional.empty());
+    }
+
     /** Creates one that is not rejected. */
     public Content(
         String id,

@@ -66,6 +66,24 @@ public interface Rollouts {
   /** Stores a draft. Changes that would leave a key as it is are left out. */
   Rollout create(Draft draft);
 
+  /**
+   * Stores a draft whose changes the store undoes some time after their publication. A member of an
+   * earlier release refuses it.
+   *
+   * @param duration from one second to 30 days
+   */
+  default Rollout createTemporary(Draft draft, Duration duration) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no deadlines");
+  }
+
+  /**
+   * Makes a published temporary change permanent. Under an approval rule, the first call only asks
+   * for that, and a call by an approver grants it.
+   */
+  default Rollout cancelDeadline(String name) {
+    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no deadlines");
+  }
+
   /** Returns a rollout with its instances and conflicts; empty if it does not exist. */
   Optional<Rollout> get(String name);
 

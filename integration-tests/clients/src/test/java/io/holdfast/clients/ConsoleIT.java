@@ -128,6 +128,11 @@ class ConsoleIT {
   }
 
   @Test
+  void aTemporaryChangeShowsItsDeadline() {
+    visit("deadlines");
+  }
+
+  @Test
   void itWorksUnderAPathPrefixBehindNginx(@TempDir Path folder) throws Exception {
     assumeTrue(Needs.programs("nginx"));
     try (Nginx proxy = Nginx.start(folder, proxyPort, memberAddress())) {

@@ -12,6 +12,7 @@ import java.util.List;
  * @param reached the layers of applications that it changes, if its target is a folder above them
  * @param approver empty until it is approved
  * @param approverRoles the roles that the rules required of the approver
+ * @param deadline {@link Deadline#NONE} for a permanent change
  */
 public record Draft(
     String id,
@@ -27,10 +28,45 @@ public record Draft(
     String approver,
     List<String> approverRoles,
     Signature approval,
-    Rejection rejection) {
+    Rejection rejection,
+    Deadline deadline) {
 
   /** In the ID that a reviewer gets, this precedes the digest of an effect that has changed. */
   public static final char REVIEW_MARK = '-';
+
+  /** Creates a permanent one. */
+  public Draft(
+      String id,
+      String message,
+      String author,
+      String authorSubject,
+      long createdMillis,
+      int keys,
+      long bytes,
+      int parts,
+      List<String> layers,
+      List<String> reached,
+      String approver,
+      List<String> approverRoles,
+      Signature approval,
+      Rejection rejection) {
+    this(
+        id,
+        message,
+        author,
+        authorSubject,
+        createdMillis,
+        keys,
+        bytes,
+        parts,
+        layers,
+        reached,
+        approver,
+        approverRoles,
+        approval,
+        rejection,
+        Deadline.NONE);
+  }
 
   /** The draft's own ID, given that or the one that a reviewer got. */
   public static String ownId(String id) {
@@ -53,7 +89,8 @@ public record Draft(
         user,
         roles,
         signature,
-        Rejection.NONE);
+        Rejection.NONE,
+        deadline);
   }
 
   /** For one whose approval no longer counts. */
@@ -77,7 +114,8 @@ public record Draft(
         "",
         List.of(),
         Signature.NONE,
-        by);
+        by,
+        deadline);
   }
 
   public Draft reaching(List<String> others) {
@@ -95,7 +133,27 @@ public record Draft(
         approver,
         approverRoles,
         approval,
-        rejection);
+        rejection,
+        deadline);
+  }
+
+  public Draft with(Deadline other) {
+    return new Draft(
+        id,
+        message,
+        author,
+        authorSubject,
+        createdMillis,
+        keys,
+        bytes,
+        parts,
+        layers,
+        reached,
+        approver,
+        approverRoles,
+        approval,
+        rejection,
+        other);
   }
 
   public Identity writtenBy() {

@@ -22,7 +22,7 @@ public final class Retention {
     int records = 1;
     long bytes = added.draft().bytes();
     for (Summary other : others) {
-      if (!other.hasEnded() && sameAuthor(added, other)) {
+      if ((!other.hasEnded() || other.hasDeadline()) && sameAuthor(added, other)) {
         records++;
         bytes += other.bytes();
       }
@@ -36,7 +36,7 @@ public final class Retention {
     String scope = added.scope();
     int ofScope = 0;
     for (Summary other : others) {
-      if (!other.hasEnded() || other.restarting()) {
+      if (!other.hasEnded() || other.restarting() || other.hasDeadline()) {
         continue;
       }
       boolean own = sameAuthor(added, other);

@@ -199,8 +199,11 @@ public record Rollout(
     return new Rollout(name, target, draft, state, start, next, nowMillis, reason, findings);
   }
 
+  /** The time of a temporary change counts from its completion. */
   public Rollout ended(State outcome, String why, long nowMillis) {
-    return new Rollout(name, target, draft, outcome, start, run, nowMillis, why, findings);
+    Draft timed =
+        outcome == State.COMPLETED ? draft.with(draft.deadline().published(nowMillis)) : draft;
+    return new Rollout(name, target, timed, outcome, start, run, nowMillis, why, findings);
   }
 
   /** Asks an instance to run with the changes, and to report the run's latest check. */

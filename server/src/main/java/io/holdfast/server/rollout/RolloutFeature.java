@@ -61,6 +61,7 @@ public final class RolloutFeature implements GrpcFeature {
     context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));
     context.add(MetricSource.class, families -> rollouts.metrics().addTo(families));
     context.add(MetricSource.class, rollouts.waiting()::addTo);
+    context.add(MetricSource.class, rollouts.deadlines()::addTo);
     context.add(BindableService.class, WriteHeaders.around(new RolloutsGrpcService(rollouts)));
   }
 
@@ -80,6 +81,8 @@ public final class RolloutFeature implements GrpcFeature {
         Rpc.forUsers("rollout/upload", RolloutsGrpc.getUploadMethod(), Trait.AUDITED_ON_ARRIVAL),
         Rpc.forUsers("rollout/apply", RolloutsGrpc.getApplyMethod()),
         Rpc.forUsers("rollout/create", RolloutsGrpc.getCreateDraftMethod()),
+        Rpc.forUsers("rollout/createtemporary", RolloutsGrpc.getCreateTemporaryDraftMethod()),
+        Rpc.forUsers("rollout/canceldeadline", RolloutsGrpc.getCancelDeadlineMethod()),
         Rpc.forUsers("rollout/approve", RolloutsGrpc.getApproveMethod()),
         Rpc.forUsers("rollout/reject", RolloutsGrpc.getRejectMethod()),
         Rpc.forUsers("rollout/delete", RolloutsGrpc.getDeleteMethod()),

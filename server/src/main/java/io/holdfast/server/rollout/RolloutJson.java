@@ -79,7 +79,7 @@ public final class RolloutJson {
 
   private static int formatOf(Rollout rollout) {
     Run run = rollout.run();
-    if (run.restartsAfterWrite() || run.isQueued()) {
+    if (run.restartsAfterWrite() || run.isQueued() || rollout.draft().deadline().exists()) {
       return FORMAT_OF_LEVEL_10;
     } else if (run.options().equals(Run.Options.NONE)) {
       return FORMAT;
@@ -137,6 +137,7 @@ public final class RolloutJson {
       addDefault(tree.at("/rollout/start"), "skip", Rollout.Start.NO_SKIP);
       addDefault(tree.at("/rollout/draft"), "authorSubject", "");
       addDefault(tree.at("/rollout/draft"), "reached", List.of());
+      addDefault(tree.at("/rollout/draft"), "deadline", Deadline.NONE);
       addDefault(tree.at("/rollout/draft/approval"), "subject", "");
       addDefault(tree.at("/rollout/start/signature"), "subject", "");
       addDefault(tree.at("/rollout/run"), "options", Run.Options.NONE);

@@ -15,6 +15,7 @@ public record Summary(
     String scope,
     Identity author,
     long bytes,
+    long dueMillis,
     Rollout.State state,
     boolean paused,
     boolean restart,
@@ -35,6 +36,7 @@ public record Summary(
         one.scope().intern(),
         new Identity(one.draft().author().intern(), one.draft().authorSubject().intern()),
         one.draft().bytes(),
+        one.draft().deadline().isPending() ? one.draft().deadline().dueMillis() : 0,
         one.state(),
         one.run().paused(),
         one.run().options().restart(),
@@ -45,6 +47,11 @@ public record Summary(
   /** Includes all that its changes can reach. It does not tell the profiles of its target apart. */
   public Reach reach() {
     return Reach.of(Stream.concat(reached.stream(), Stream.of(target)).toList());
+  }
+
+  /** Whether it is a temporary change that the leader has yet to undo. */
+  public boolean hasDeadline() {
+    return dueMillis != 0;
   }
 
   public boolean isActive() {

@@ -11,10 +11,12 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
+import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.schema.application.PropertyTable;
+import io.holdfast.server.schema.application.TemporaryProperties;
 import io.holdfast.server.schema.json.JsonSchemaRule;
 import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
@@ -308,6 +310,29 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
         dialect.isPresent(),
         catalog.mode().toString(),
         expand);
+  }
+
+  /** Returns the temporary changes in the layers of a {@link #table}. */
+  public List<TemporaryProperties> temporary(
+      ApplicationKeys place,
+      List<String> active,
+      PropertyTable table,
+      List<DraftService.PendingRestore> all) {
+    List<DraftService.PendingRestore> own =
+        all.stream()
+            .filter(one -> one.layers().stream().anyMatch(table.layers()::contains))
+            .toList();
+    if (own.isEmpty()) {
+      return List.of();
+    }
+    Dialect dialect = table.dialect().orElse(Dialect.SMALLRYE);
+    List<KeyRange> readable =
+        table.layers().stream().map(KeyRange::prefix).filter(viewer::mayRead).toList();
+    Application stored =
+        model(place, KeyState.read(store, readable).values(), false).readAs(dialect, true);
+    return own.stream()
+        .map(one -> TemporaryProperties.of(stored, dialect.inEffect(active), one))
+        .toList();
   }
 
   /** The application with these values, as plans and tables show it to the viewer. */

@@ -10,6 +10,7 @@ import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
+import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.member.usecase.OutdatedInstances;
 import io.holdfast.server.mvcc.Key;
@@ -60,7 +61,9 @@ public final class SchemaFeature implements GrpcFeature {
     context.add(EffectModel.class, new StoredEffects(member, cache));
     context.add(OutdatedInstances.class, new ReportedOutdated(member));
     context.add(ApplicationDeletion.Part.class, new SchemaDeletion(context.useCases().keyValues()));
-    SchemasGrpcService service = new SchemasGrpcService(schemas);
+    SchemasGrpcService service =
+        new SchemasGrpcService(
+            schemas, () -> context.useCases().extensions().get(DraftService.class));
     context.add(BindableService.class, service);
     context.add(SchemasGrpc.AsyncService.class, service);
   }

@@ -8,9 +8,11 @@ import io.holdfast.server.grpc.listener.ClientListener;
 import io.holdfast.server.grpc.listener.ListenerOptions;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.AuthOptions;
+import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.rest.RestApi;
 import io.holdfast.server.rest.http.ServedMember;
+import io.holdfast.server.transport.PeerSecurity;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerOptions;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
@@ -58,6 +61,23 @@ public final class LiveMember implements AutoCloseable {
       UnaryOperator<ListenerOptions> listenerOptions,
       UnaryOperator<MemberConfig.Builder> more)
       throws Exception {
+    this(
+        directory,
+        requestBytesMax,
+        auth,
+        listenerOptions,
+        more,
+        new MachineEnvironment(PeerSecurity.plaintext()));
+  }
+
+  private LiveMember(
+      Path directory,
+      int requestBytesMax,
+      AuthOptions auth,
+      UnaryOperator<ListenerOptions> listenerOptions,
+      UnaryOperator<MemberConfig.Builder> more,
+      MachineEnvironment environment)
+      throws Exception {
     member =
         Member.start(
             more.apply(
@@ -66,7 +86,8 @@ public final class LiveMember implements AutoCloseable {
                         .heartbeatIntervalMillis(20)
                         .electionTimeoutMillis(200)
                         .auth(auth))
-                .build());
+                .build(),
+            environment);
     member.joined().toCompletableFuture().get(60, TimeUnit.SECONDS);
     ClientApi.UseCases useCases =
         new ClientApi.UseCases(
@@ -137,6 +158,22 @@ public final class LiveMember implements AutoCloseable {
 
   static LiveMember start(Path directory, int requestBytesMax) throws Exception {
     return new LiveMember(directory, requestBytesMax, CHEAP_PASSWORDS, UnaryOperator.identity());
+  }
+
+  /** Starts one whose wall clock a test can put forward. */
+  public static LiveMember startAhead(Path directory, AtomicLong millis) throws Exception {
+    return new LiveMember(
+        directory,
+        REQUEST_BYTES_MAX,
+        CHEAP_PASSWORDS,
+        UnaryOperator.identity(),
+        UnaryOperator.identity(),
+        new MachineEnvironment(PeerSecurity.plaintext()) {
+          @Override
+          public long wallMillis() {
+            return super.wallMillis() + millis.get();
+          }
+        });
   }
 
   /** Starts one that tells who does what. */

@@ -17,9 +17,12 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Deadline;
 import io.holdfast.server.rollout.Joining;
+import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Value;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Stage;
@@ -38,6 +41,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +61,10 @@ class RolloutClusterTest {
   @TempDir Path directory;
 
   private static void createDraft(Member member) throws Exception {
+    createDraft(member, Deadline.NONE);
+  }
+
+  private static void createDraft(Member member, Deadline deadline) throws Exception {
     Change change =
         new Change(
             Key.of("config/shop/size"),
@@ -65,7 +75,7 @@ class RolloutClusterTest {
         rollouts(member)
             .create(
                 NOBODY,
-                new RolloutUseCases.NewDraft("a", "config/shop/", "", false),
+                new RolloutUseCases.NewDraft("a", "config/shop/", "", false, "", deadline),
                 new RolloutUseCases.ChangeSet(0, 0, List.of(change))));
   }
 
@@ -120,6 +130,46 @@ class RolloutClusterTest {
       String refusal =
           assertThrows(StoreException.class, () -> createDraft(cluster.member(0))).getMessage();
       assertTrue(refusal.contains("for drafts and rollouts, member m2 ("), refusal);
+    }
+  }
+
+  @Test
+  void aDeadlineWaitsForTheUpgradeAndOutlastsItsLeader() throws Exception {
+    try (TestCluster cluster = TestCluster.prepare(directory, 31_640)) {
+      cluster.startMember(0);
+      cluster.startMember(1);
+      cluster.startMember(2, Environments.atLevel(FeatureLevel.RESTARTS));
+      cluster.awaitJoined();
+      Member member = cluster.member(0);
+      awaitTrue("a level", () -> FeatureLevelTest.level(member) == FeatureLevel.RESTARTS);
+      Deadline hour = Deadline.after(HOUR_MILLIS);
+      String refusal =
+          assertThrows(StoreException.class, () -> createDraft(member, hour)).getMessage();
+      assertTrue(refusal.contains("for temporary changes, member m2 ("), refusal);
+
+      cluster.stopMember(2);
+      cluster.startMember(2);
+      int leader = cluster.awaitLeader();
+      awaitTrue("the level", () -> FeatureLevelTest.level(member) == FeatureLevel.LATEST);
+      createDraft(member, hour);
+      await(rollouts(member).start(NOBODY, NAME, List.of(), 0));
+      assertEquals("2", cluster.get(leader, "config/shop/size"));
+      IntStream.range(0, TestCluster.SIZE).forEach(cluster::stopMember);
+      AtomicLong later = new AtomicLong(TimeUnit.MILLISECONDS.toNanos(HOUR_MILLIS));
+      IntStream.range(0, TestCluster.SIZE)
+          .filter(one -> one != leader)
+          .forEach(one -> cluster.startMember(one, Environments.aheadBy(later)));
+      Member next = cluster.member(cluster.awaitLeader());
+      awaitTrue(
+          "the restore",
+          () ->
+              new RolloutReader(PinnedView.of(next.context().store()))
+                  .find("revert-a")
+                  .isPresent());
+      assertEquals(
+          0,
+          new RolloutReader(PinnedView.of(next.context().store()))
+              .modRevision(Key.of("config/shop/size")));
     }
   }
 

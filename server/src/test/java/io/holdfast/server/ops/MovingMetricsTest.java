@@ -136,6 +136,10 @@ class MovingMetricsTest {
               new Shown(TESTS + "rollout/ApproversTest.java", "draftsAreCountedWhileTheyWait")),
           Map.entry("holdfast_rollouts_running", ROLLOUT),
           Map.entry("holdfast_rollouts_paused", ROLLOUT),
+          Map.entry(
+              "holdfast_deadlines_overdue",
+              new Shown(
+                  TESTS + "rollout/DeadlineTest.java", "aRefusedRestoreIsReportedAndRetried")),
           Map.entry("holdfast_rollout_last_rollback_timestamp_seconds", ROLLOUT),
           Map.entry(
               "holdfast_emergency_writes_total",

@@ -303,6 +303,11 @@ final class SampleRequests {
     add("holdfastpb.Previews", "{\"revisions\":[{\"changes\":" + changes + "}]}", "Preview");
     add("holdfastpb.Previews", "{}", "PreviewInParts");
     add(service + "/CreateDraft", "", () -> List.of(newDraft()));
+    add(
+        service + "/CreateTemporaryDraft",
+        "",
+        () -> List.of(temporaryDraft("temporary" + ++number)));
+    add(service + "/CancelDeadline", "", () -> List.of(temporaryOfRoot()));
     add(service + "/Approve", " of root's draft", () -> List.of(draftOfRoot()));
     add(
         service + "/Reject",
@@ -338,6 +343,19 @@ final class SampleRequests {
     return "{\"name\":\"draft\",\"target\":\"own/\",\"replace\":true,\"changes\":{\"changes\":[{\"key\":\""
         + base64("own/drafted" + ++number)
         + "\",\"put\":{}}]}}";
+  }
+
+  private String temporaryDraft(String name) {
+    return new JsonObject(newDraft()).put("name", name).put("duration_millis", 3_600_000).encode();
+  }
+
+  /** Publishes the draft named temporary anew, and returns a request that names it. */
+  private String temporaryOfRoot() throws Exception {
+    String named = "{\"name\":\"temporary\"}";
+    doors.ask("/v3/holdfast/rollout/canceldeadline", named, tokenOf("root"));
+    doors.ask("/v3/holdfast/rollout/createtemporary", temporaryDraft("temporary"), tokenOf("root"));
+    doors.ask("/v3/holdfast/rollout/start", named, tokenOf("root"));
+    return named;
   }
 
   /** Creates the draft anew, and returns a request that names it. */
@@ -385,6 +403,7 @@ final class SampleRequests {
         .forEach(action -> bodies.put("POST rollouts/draft/" + action, ""));
     bodies.put("POST restarts", "{\"layer\":\"own/\"}");
     bodies.put("GET rollouts/draft/plan", "");
+    bodies.put("POST rollouts/temporary/cancel-deadline", "");
     bodies.put("POST rollouts/draft/reject", "{\"message\":\"no\"}");
     bodies.put("POST alerts?application=own&prefix=", "{\"alerts\":[{\"status\":\"firing\"}]}");
     List.of(
@@ -405,6 +424,8 @@ final class SampleRequests {
                   alertOfRoot();
                 } else if (path.contains("/alerts")) {
                   startedByRoot("1");
+                } else if (path.endsWith("/cancel-deadline")) {
+                  temporaryOfRoot();
                 } else if (path.endsWith("/revert")) {
                   startedByRoot("");
                 } else {

@@ -122,6 +122,19 @@ class RolloutJsonTest {
   }
 
   @Test
+  void aDeadlineHasFormatFourAndAnEarlierRecordHasNone() {
+    Rollout earlier = read(EARLIER);
+    assertEquals(Deadline.NONE, earlier.draft().deadline());
+    Rollout rollout =
+        earlier
+            .with(earlier.draft().with(Deadline.after(5_000)))
+            .ended(Rollout.State.COMPLETED, "", 1_000);
+    String record = new String(RolloutJson.write(rollout, 1), UTF_8);
+    assertTrue(record.startsWith("{\"format\":4,"), record);
+    assertEquals(6_000, read(record).draft().deadline().dueMillis());
+  }
+
+  @Test
   void aRunWithOptionsHasFormatTwo() {
     Run run = Run.of("1", List.of(new Stage("50%", 0)), 1, new Run.Options(true, true, 1)).begun(4);
     Rollout rollout = read(EARLIER).at(run, 1);

@@ -26,6 +26,8 @@ public enum Feature {
   WEBHOOK_OPTIONS(FeatureLevel.PRECONDITIONS, "webhooks with these events or options"),
   /** A purge on a member below the level would leave the values of starts. */
   STARTS(FeatureLevel.RESERVE, "the last good start"),
+  /** A leader below the level would not undo them, and other members would not guard them. */
+  DEADLINES(FeatureLevel.PRECONDITIONS, "temporary changes"),
   /** A leader below the level would neither find nor release the instances of such a rollout. */
   WIDE_ROLLOUTS(FeatureLevel.PRECONDITIONS, "stages for a draft of several applications"),
   /** A member below the level cannot read the records of such restarts. */

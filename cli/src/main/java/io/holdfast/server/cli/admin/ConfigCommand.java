@@ -7,6 +7,7 @@ import io.holdfast.driver.admin.ApplicationProperties.Declaration;
 import io.holdfast.driver.admin.ApplicationProperties.Property;
 import io.holdfast.driver.admin.ApplicationProperties.Source;
 import io.holdfast.driver.admin.Schemas;
+import io.holdfast.driver.rollout.Deadline;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
@@ -110,6 +111,8 @@ public final class ConfigCommand extends Group {
               }
               Plans.warnings(connection, keys.root(), application, active)
                   .forEach(text -> store.complain(TerminalText.line(text)));
+              DeadlineText.withoutRow(found)
+                  .forEach(text -> store.complain(TerminalText.line(text)));
               if (found.properties().isEmpty()) {
                 throw new CommandFailure(
                     ExitCodes.FAILED,
@@ -185,20 +188,24 @@ public final class ConfigCommand extends Group {
 
   private static CommandOutput answer(
       ApplicationProperties found, Instances instances, RivalKeys rivals) {
+    Map<String, Deadline> deadlines = DeadlineText.byProperty(found);
     List<List<String>> rows =
-        found.properties().stream().map(one -> row(one, instances, rivals)).toList();
+        found.properties().stream().map(one -> row(one, instances, rivals, deadlines)).toList();
     Map<String, Object> json =
         JsonText.object(
             "revision", found.revision(),
             "layers", found.layers(),
             "schemas", found.versions(),
             "properties",
-                found.properties().stream().map(one -> json(one, instances, rivals)).toList());
+                found.properties().stream()
+                    .map(one -> json(one, instances, rivals, deadlines))
+                    .toList());
     Table table = new Table(HEADS, rows);
     return new CommandOutput(table.columns(), json, Optional.of(table));
   }
 
-  private static List<String> row(Property property, Instances instances, RivalKeys rivals) {
+  private static List<String> row(
+      Property property, Instances instances, RivalKeys rivals, Map<String, Deadline> deadlines) {
     Optional<Declaration> declared = property.declared();
     return List.of(
         TerminalText.line(property.name()),
@@ -210,7 +217,7 @@ public final class ConfigCommand extends Group {
             .flatMap(one -> one.required() ? Optional.of("(required)") : one.defaultValue())
             .map(ConfigCommand::shown)
             .orElse("-"),
-        TerminalText.line(String.join("; ", notes(property, instances, rivals))));
+        TerminalText.line(String.join("; ", notes(property, instances, rivals, deadlines))));
   }
 
   /** Quotes show whitespace at either end. */
@@ -223,8 +230,12 @@ public final class ConfigCommand extends Group {
     return TerminalText.line(plain ? start : '"' + start + '"');
   }
 
-  private static List<String> notes(Property property, Instances instances, RivalKeys rivals) {
+  private static List<String> notes(
+      Property property, Instances instances, RivalKeys rivals, Map<String, Deadline> deadlines) {
     List<String> notes = new ArrayList<>();
+    Optional.ofNullable(deadlines.get(property.name()))
+        .map(DeadlineText::withRollout)
+        .ifPresent(notes::add);
     property.problem().ifPresent(problem -> notes.add("invalid: " + problem));
     if (property.unknown()) {
       notes.add(
@@ -245,7 +256,7 @@ public final class ConfigCommand extends Group {
   }
 
   private static Map<String, Object> json(
-      Property property, Instances instances, RivalKeys rivals) {
+      Property property, Instances instances, RivalKeys rivals, Map<String, Deadline> deadlines) {
     Map<String, Object> json =
         JsonText.object(
             "name", property.name(), "secret", property.secret(), "unknown", property.unknown());
@@ -260,6 +271,8 @@ public final class ConfigCommand extends Group {
               json.put("restart_required", declared.restartRequired());
               declared.defaultValue().ifPresent(value -> json.put("default", value));
             });
+    Optional.ofNullable(deadlines.get(property.name()))
+        .ifPresent(one -> json.put("deadline", DeadlineText.json(one)));
     property.suggestion().ifPresent(name -> json.put("suggestion", name));
     property.problem().ifPresent(problem -> json.put("problem", problem));
     json.put("overlaps", rivals.of(property.name()).stream().map(RivalKeys.Group::json).toList());

@@ -21,6 +21,7 @@ import io.holdfast.server.cli.plan.Previewer;
 import io.holdfast.server.cli.plan.RestartAdvice;
 import io.holdfast.server.cli.plan.RevealHint;
 import io.holdfast.server.cli.plan.SecretKeys;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +60,7 @@ public final class DraftCommand extends Group {
         "Examples:",
         "  holdfast draft create bigger-pool --application shop --set pool.size=20",
         "  holdfast draft create v2 --application shop --file application.yaml --prune",
+        "  holdfast draft create debug --application shop --set log.level=DEBUG --for 15m",
         "",
         "--profile selects the layer for --set and --unset too. A draft can change up to 10,000"
             + " keys and 8 MiB. Publish it with holdfast rollout start."
@@ -75,7 +77,15 @@ public final class DraftCommand extends Group {
       @Option(
               names = "--force",
               description = "Replace a draft or an ended rollout of that name, and its approval.")
-          boolean force) {
+          boolean force,
+      @Option(
+              names = "--for",
+              paramLabel = "duration",
+              description =
+                  "Restore the previous values this long after the publication, such as 15m.")
+          String lifetime) {
+    Optional<Duration> duration =
+        Optional.ofNullable(lifetime).map(text -> RolloutCommand.time("--for", text));
     String target = application.requiredTarget();
     Access access = store.access();
     Function<Connection, List<KeyChange>> changes = source.read(target, access);
@@ -86,7 +96,11 @@ public final class DraftCommand extends Group {
           Draft draft =
               new Draft(name, target, override.message(), changes.apply(connection), force);
           check(store, connection, draft, override);
-          Rollout created = Administration.of(connection).rollouts().create(draft);
+          Rollouts rollouts = Administration.of(connection).rollouts();
+          Rollout created =
+              duration.isPresent()
+                  ? rollouts.createTemporary(draft, duration.get())
+                  : rollouts.create(draft);
           store.print(review(store, connection, created, false, false));
           return 0;
         });

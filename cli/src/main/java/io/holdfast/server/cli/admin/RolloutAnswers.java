@@ -29,7 +29,7 @@ final class RolloutAnswers {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static String time(Duration time) {
+  static String time(Duration time) {
     return time.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
   }
 
@@ -52,7 +52,8 @@ final class RolloutAnswers {
                   + (rollout.findings().restarting() ? "; restarting instances" : "")
                   + rejection(rollout).map(rejected -> "; " + rejected).orElse("");
         };
-    return TerminalText.line(rollout.name() + ": " + text);
+    String deadline = rollout.draft().deadline().map(one -> "; " + DeadlineText.of(one)).orElse("");
+    return TerminalText.line(rollout.name() + ": " + text + deadline);
   }
 
   private static String completion(Rollout rollout) {
@@ -182,7 +183,8 @@ final class RolloutAnswers {
                         List.of(
                             uses.get(one.name()) > 1 ? qualifiedName(one) : one.name(),
                             TerminalText.line(one.draft().target()),
-                            listedState(one),
+                            listedState(one)
+                                + one.draft().deadline().map(DeadlineText::mark).orElse(""),
                             Integer.toString(one.draft().keys()),
                             TerminalText.line(one.draft().author().orElse("")),
                             TerminalText.line(
@@ -250,6 +252,7 @@ final class RolloutAnswers {
             "conflicts", rollout.conflicts(),
             "instances", rollout.instances().stream().map(RolloutAnswers::json).toList());
     draft.author().ifPresent(user -> json.put("author", user));
+    draft.deadline().ifPresent(one -> json.put("deadline", DeadlineText.json(one)));
     draft.approver().ifPresent(user -> json.put("approver", user));
     draft
         .rejection()

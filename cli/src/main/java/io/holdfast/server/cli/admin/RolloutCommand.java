@@ -299,6 +299,31 @@ public final class RolloutCommand extends Group {
   }
 
   @Command(
+      name = "cancel-deadline",
+      description = "Make a temporary change permanent.",
+      footer = {
+        "",
+        "Examples:",
+        "  holdfast rollout cancel-deadline debug",
+        "",
+        "Under an approval rule, this only asks for it. An approver then runs the same command."
+      })
+  int cancelDeadline(
+      @Mixin StoreOptions store,
+      @Mixin OverrideOption override,
+      @Parameters(paramLabel = "NAME", description = NAME) String name) {
+    return use(
+        store,
+        override,
+        "cancel the deadline of",
+        name,
+        all -> {
+          store.print(RolloutAnswers.brief(all.cancelDeadline(name)));
+          return 0;
+        });
+  }
+
+  @Command(
       name = "abort",
       description =
           "Return the chosen instances to the stored values, or stop the restarts of a revert or restart.",

@@ -1,11 +1,13 @@
 package io.holdfast.driver.internal.wire;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.api.holdfastpb.DeadlineInfo;
 import io.holdfast.api.holdfastpb.Names;
 import io.holdfast.api.holdfastpb.RolloutInfo;
 import io.holdfast.api.holdfastpb.RolloutInstance;
 import io.holdfast.api.holdfastpb.TypedValue;
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.rollout.Deadline;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
@@ -81,12 +83,27 @@ public final class RolloutMessages {
                         new Rollout.Rejection(
                             one.getUser(),
                             one.getMessage(),
-                            Instant.ofEpochMilli(one.getMillis())))),
+                            Instant.ofEpochMilli(one.getMillis()))),
+            info.hasDeadline() ? Optional.of(deadline(info.getDeadline())) : Optional.empty()),
         info.getState() == RolloutInfo.State.DRAFT ? Optional.empty() : Optional.of(run(info)),
         info.getInstancesList().stream().map(RolloutMessages::instance).toList(),
         info.getInstanceCount(),
         keys(info.getConflictsList()),
         findings(info));
+  }
+
+  /** Decodes the deadline of a temporary change. */
+  public static Deadline deadline(DeadlineInfo info) {
+    return new Deadline(
+        Duration.ofMillis(info.getDurationMillis()),
+        info.getState(),
+        info.getDueMillis() == 0
+            ? Optional.empty()
+            : Optional.of(Instant.ofEpochMilli(info.getDueMillis())),
+        unlessEmpty(info.getDetail()),
+        unlessEmpty(info.getCancelRequestedBy()),
+        unlessEmpty(info.getRollout()),
+        List.copyOf(info.getPropertiesList()));
   }
 
   private static Rollout.Findings findings(RolloutInfo info) {

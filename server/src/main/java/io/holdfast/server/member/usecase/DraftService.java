@@ -8,6 +8,7 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -50,6 +51,27 @@ public interface DraftService {
    * @param reference its name and environment, such as {@code release@shop,prod}
    */
   record Created(String reference, String id, boolean needsApproval) {}
+
+  /**
+   * What the deadline of a temporary change will write.
+   *
+   * @param reference the rollout's name and ID
+   * @param detail why the restore fails or will fail; otherwise empty
+   * @param writes an empty value deletes its key
+   */
+  record PendingRestore(
+      String reference,
+      List<String> layers,
+      long durationMillis,
+      long dueMillis,
+      boolean failing,
+      String detail,
+      Map<Octets, Optional<StoredValue>> writes) {}
+
+  /**
+   * Returns those in an application's layers that the caller may see. Call it like {@link #rules}.
+   */
+  List<PendingRestore> pendingRestores(StoreView store, Caller caller, ApplicationKeys application);
 
   /** Returns the rules that the caller may see. Call it inside {@code ClientWork}. */
   List<Rule> rules(StoreView store, Caller caller);

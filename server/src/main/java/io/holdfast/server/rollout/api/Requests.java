@@ -45,7 +45,11 @@ public final class Requests {
       String message,
       Upload upload,
       @Schema(description = CHANGES) List<BatchResource.Change> changes,
-      @Schema(description = "Replace a draft or an ended rollout of that name.") boolean replace) {}
+      @Schema(description = "Replace a draft or an ended rollout of that name.") boolean replace,
+      @Schema(
+              description =
+                  "Restore the previous values this long after the publication; from 1 second to 30 days.")
+          Double durationSeconds) {}
 
   /** Approves, pauses, resumes or promotes. */
   @Schema(additionalProperties = Schema.False.class)

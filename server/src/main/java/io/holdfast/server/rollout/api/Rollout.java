@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.PropertyEvidence;
 import io.holdfast.api.holdfastpb.RolloutInfo;
 import io.holdfast.api.holdfastpb.RolloutInstance;
+import io.holdfast.server.rest.v1.DeadlineBody;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +40,7 @@ public record Rollout(
     @Schema(description = "Present from a rejection until the next approval.") Rejection rejection,
     @Schema(description = "Present if its latest run has skipped a required approval.")
         Skip approvalSkipped,
+    @Schema(description = "Present for a temporary change.") DeadlineBody deadline,
     List<Stage> stages,
     @Schema(description = "The index of the current or last stage in stages.") Integer stage,
     @Schema(
@@ -165,6 +167,7 @@ public record Rollout(
                 time(info.getRejection().getMillis()))
             : null,
         skip(info),
+        info.hasDeadline() ? DeadlineBody.of(info.getDeadline()) : null,
         info.getStagesList().stream()
             .map(one -> new Stage(one.getSelector(), one.getBakeMillis() / 1000.0))
             .toList(),

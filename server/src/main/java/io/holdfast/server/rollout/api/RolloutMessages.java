@@ -5,6 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.holdfastpb.ApprovalRulesResponse;
 import io.holdfast.api.holdfastpb.ChangeSet;
+import io.holdfast.api.holdfastpb.DeadlineInfo;
 import io.holdfast.api.holdfastpb.DraftDiffResponse;
 import io.holdfast.api.holdfastpb.JoinRequest;
 import io.holdfast.api.holdfastpb.JoinResponse;
@@ -19,6 +20,7 @@ import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Deadline;
 import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Joining;
 import io.holdfast.server.rollout.Rollout;
@@ -31,6 +33,7 @@ import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -155,6 +158,9 @@ final class RolloutMessages {
         .skippedApproval()
         .ifPresent(
             skip -> info.getApprovalSkippedBuilder().setUser(skip.user()).setReason(skip.reason()));
+    if (draft.deadline().exists()) {
+      info.setDeadline(deadline(draft.deadline()));
+    }
     if (draft.isRejected()) {
       info.getRejectionBuilder()
           .setUser(draft.rejection().user())
@@ -177,6 +183,15 @@ final class RolloutMessages {
         .limit(INSTANCES_MAX)
         .forEach(one -> info.addInstances(instance(status, one)));
     return info;
+  }
+
+  private static DeadlineInfo.Builder deadline(Deadline deadline) {
+    return DeadlineInfo.newBuilder()
+        .setDurationMillis(deadline.durationMillis())
+        .setState(deadline.state().name().toLowerCase(Locale.ROOT))
+        .setDueMillis(deadline.dueMillis())
+        .setDetail(deadline.detail())
+        .setCancelRequestedBy(deadline.cancelRequestedBy().name());
   }
 
   private static RolloutInfo.State state(Rollout rollout) {

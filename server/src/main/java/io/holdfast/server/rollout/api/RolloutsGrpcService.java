@@ -37,6 +37,7 @@ import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.grpc.memory.CallMemory;
 import io.holdfast.server.memory.Reservation;
 import io.holdfast.server.memory.ResponseMemory;
+import io.holdfast.server.rollout.Deadline;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Stage;
 import io.holdfast.server.rollout.usecase.RolloutUseCases;
@@ -104,6 +105,25 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
 
   @Override
   public void createDraft(CreateDraftRequest request, StreamObserver<RolloutResponse> observer) {
+    create(request, request.getDurationMillis() != 0, observer);
+  }
+
+  @Override
+  public void createTemporaryDraft(
+      CreateDraftRequest request, StreamObserver<RolloutResponse> observer) {
+    create(request, true, observer);
+  }
+
+  @Override
+  public void cancelDeadline(RolloutRequest request, StreamObserver<RolloutResponse> observer) {
+    Answers.send(
+        observer,
+        () -> rollouts.cancelDeadline(requester(), name(request)),
+        RolloutMessages::response);
+  }
+
+  private void create(
+      CreateDraftRequest request, boolean temporary, StreamObserver<RolloutResponse> observer) {
     Answers.send(
         observer,
         () ->
@@ -113,7 +133,9 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
                     request.getName(),
                     request.getTarget(),
                     request.getMessage(),
-                    request.getReplace()),
+                    request.getReplace(),
+                    "",
+                    temporary ? Deadline.after(request.getDurationMillis()) : Deadline.NONE),
                 RolloutMessages.changeSet(request.getChanges())),
         RolloutMessages::response);
   }

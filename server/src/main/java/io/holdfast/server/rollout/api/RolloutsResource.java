@@ -93,14 +93,18 @@ public class RolloutsResource {
       content = @Content(schema = @Schema(implementation = Requests.NewDraft.class)))
   public CompletionStage<Rollout> create(byte[] body) {
     Requests.NewDraft draft = Requests.read(body, Requests.NewDraft.class);
+    Double seconds = draft.durationSeconds();
     return change(
-        RolloutsGrpc.getCreateDraftMethod(),
+        seconds == null
+            ? RolloutsGrpc.getCreateDraftMethod()
+            : RolloutsGrpc.getCreateTemporaryDraftMethod(),
         CreateDraftRequest.newBuilder()
             .setName(nullToEmpty(draft.name()))
             .setTarget(nullToEmpty(draft.target()))
             .setMessage(nullToEmpty(draft.message()))
             .setChanges(Requests.changeSet(draft.upload(), draft.changes()))
             .setReplace(draft.replace())
+            .setDurationMillis(seconds == null ? 0 : Requests.millis("durationSeconds", seconds))
             .build());
   }
 
@@ -221,6 +225,21 @@ public class RolloutsResource {
       content = @Content(schema = @Schema(implementation = Requests.ReviewedDraft.class)))
   public CompletionStage<Rollout> approve(@PathParam("name") String name, byte[] body) {
     return change(RolloutsGrpc.getApproveMethod(), reviewed(name, body));
+  }
+
+  @POST
+  @Path("/{name}/cancel-deadline")
+  @Consumes(ContentTypes.JSON)
+  @Operation(
+      operationId = "cancelDeadline",
+      summary = "Make a temporary change permanent",
+      description =
+          "Under an approval rule, the first request only asks for that, and one by an approver grants it.")
+  @RequestBody(
+      required = false,
+      content = @Content(schema = @Schema(implementation = Requests.ReviewedDraft.class)))
+  public CompletionStage<Rollout> cancelDeadline(@PathParam("name") String name, byte[] body) {
+    return change(RolloutsGrpc.getCancelDeadlineMethod(), reviewed(name, body));
   }
 
   @POST

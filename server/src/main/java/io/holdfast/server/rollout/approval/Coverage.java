@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.approval;
 
+import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,12 +49,21 @@ public final class Coverage {
   private final Map<Layer, List<KeyValue>> newestDocuments = new HashMap<>();
   private final Map<Map.Entry<String, Dialect>, Set<String>> namesByLayer = new HashMap<>();
   private boolean countsOverrides = true;
+  private Function<String, List<Change>> temporary = layer -> List.of();
 
   /** Without a store, each key is judged as if it were the only one of its application. */
   public Coverage(ApprovalRules rules, Optional<RolloutReader> store, Predicate<Key> readable) {
     this.rules = rules;
     this.store = store;
     this.readable = readable;
+  }
+
+  /**
+   * Takes the changes in a layer that deadlines will undo. Their overrides exempt no base value.
+   */
+  Coverage despite(Function<String, List<Change>> temporaryByLayer) {
+    temporary = temporaryByLayer;
+    return this;
   }
 
   public List<ApprovalRule> rules() {
@@ -119,25 +130,48 @@ public final class Coverage {
                         .contains(dialect.visible(name)));
   }
 
-  /** The properties that a layer sets without a condition or a lease. */
+  /** The properties that a layer sets without a condition, a lease or a deadline. */
   private Set<String> namesIn(String layer, Dialect dialect) {
+    Map<Key, List<Change>> undone =
+        temporary.apply(layer).stream().collect(Collectors.groupingBy(Change::key));
     Set<String> names = new HashSet<>();
     for (KeyValue pair : store.orElseThrow().keys(KeyRange.prefix(layer))) {
       if (pair.leaseId() != 0) {
         continue;
       }
+      Key key = Key.of(pair.key());
       String path = new String(pair.key(), StandardCharsets.UTF_8).substring(layer.length());
-      Optional<Value> value = storedDocument(Key.of(pair.key()));
-      if (value.isEmpty()) {
-        PropertyName.of(path).map(dialect::visible).ifPresent(names::add);
-      } else if (!isVerbatim(value)) {
-        StoredDocument document = document(path, value.get().contentType()).orElseThrow();
-        parse(document, value.get(), dialect).stream()
-            .filter(section -> document.profile().isEmpty() && section.condition().isEmpty())
-            .flatMap(section -> section.entries().values().stream())
-            .forEach(
-                entry -> document.name(entry.name()).map(dialect::visible).ifPresent(names::add));
+      Set<String> own = namesOf(path, storedDocument(key), dialect);
+      for (Change change : undone.getOrDefault(key, List.of())) {
+        own.removeAll(
+            Sets.difference(
+                namesAt(path, change.after(), dialect), namesAt(path, change.before(), dialect)));
       }
+      names.addAll(own);
+    }
+    return names;
+  }
+
+  /** The same for one key with this value; none without a value. */
+  private static Set<String> namesAt(String path, Optional<Value> value, Dialect dialect) {
+    return value.isEmpty()
+        ? Set.of()
+        : namesOf(
+            path, value.filter(one -> document(path, one.contentType()).isPresent()), dialect);
+  }
+
+  /** The value is empty unless the key holds a document. */
+  private static Set<String> namesOf(String path, Optional<Value> value, Dialect dialect) {
+    Set<String> names = new HashSet<>();
+    if (value.isEmpty()) {
+      PropertyName.of(path).map(dialect::visible).ifPresent(names::add);
+    } else if (!isVerbatim(value)) {
+      StoredDocument document = document(path, value.get().contentType()).orElseThrow();
+      parse(document, value.get(), dialect).stream()
+          .filter(section -> document.profile().isEmpty() && section.condition().isEmpty())
+          .flatMap(section -> section.entries().values().stream())
+          .forEach(
+              entry -> document.name(entry.name()).map(dialect::visible).ifPresent(names::add));
     }
     return names;
   }

@@ -10,6 +10,7 @@ import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
+import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Present;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Value;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -142,9 +144,10 @@ public final class DocumentWrite {
                         && reader.modRevision(Present.typeKey(one.getKey())) == 0);
   }
 
-  /** Parses the documents before and after the write. */
-  public Verdict check(RolloutReader reader, Predicate<Key> readable) {
-    Coverage coverage = new Coverage(rules, Optional.of(reader), readable);
+  /** Parses the documents before and after the write. See {@link Coverage#despite}. */
+  public Verdict check(
+      RolloutReader reader, Predicate<Key> readable, Function<String, List<Change>> temporary) {
+    Coverage coverage = new Coverage(rules, Optional.of(reader), readable).despite(temporary);
     List<Compare> conditions = new ArrayList<>();
     effects.forEach(
         (key, own) -> {

@@ -7,6 +7,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Draft;
+import io.holdfast.server.rollout.Identity;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
@@ -83,11 +84,15 @@ record Approval(
 
   /** Why a user cannot approve or reject a draft. */
   Optional<String> objection(Permissions reviewer, Rollout rollout) {
-    Draft draft = rollout.draft();
-    if (reviewer.user().isEmpty() || draft.author().isEmpty()) {
+    return objection(reviewer, rollout, rollout.draft().writtenBy());
+  }
+
+  /** The same for what another user has asked for. */
+  Optional<String> objection(Permissions reviewer, Rollout rollout, Identity author) {
+    if (reviewer.user().isEmpty() || author.name().isEmpty()) {
       return Optional.of("the author and the approver must both be authenticated users");
     }
-    if (draft.writtenBy().couldBe(reviewer.caller())) {
+    if (author.couldBe(reviewer.caller())) {
       return Optional.of("the author cannot approve their own draft, or reject it");
     }
     List<String> layers = missingLayers(reviewer, rollout);

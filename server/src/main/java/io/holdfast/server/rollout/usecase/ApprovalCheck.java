@@ -65,6 +65,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   private final MemberContext member;
   private final Emergencies emergencies;
   private final ClientWork work;
+  private final RecordIndex records;
   private volatile ApprovalRules rules;
 
   /** Whether the current batch may change a rule, which clients can read before the batch ends. */
@@ -75,7 +76,13 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
     this.member = replica.context();
     this.emergencies = new Emergencies(member);
     this.work = replica.clientWork();
+    this.records = new RecordIndex(member::store);
     stateReplaced(member.store());
+  }
+
+  /** A rule also protects what the temporary changes in these records hide. */
+  RecordIndex records() {
+    return records;
   }
 
   /** Throws, or fails with, APPROVAL_REQUIRED, RESERVED_KEY or EMERGENCY_DENIED. */
@@ -242,8 +249,11 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   private DocumentWrite.Verdict verdict(Caller caller, DocumentWrite documents, StoreView view) {
+    RolloutReader reader = new RolloutReader(view);
     return documents.check(
-        new RolloutReader(view), new Permissions(member.applier().auth(), caller)::mayRead);
+        reader,
+        new Permissions(member.applier().auth(), caller)::mayRead,
+        layer -> TemporaryChanges.near(records, reader, layer));
   }
 
   private static Optional<CommandResult> inner(CommandResult.Txn guarded) {

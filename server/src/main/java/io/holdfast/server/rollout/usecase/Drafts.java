@@ -80,6 +80,7 @@ record Drafts(StepRunner steps) {
             permissions, request, changes, parts.size(), layers(target, changes, Refusals.THROWN));
     Rollout plain =
         WideDrafts.withReach(reader, who, Rollout.of(request.name(), target, draft), changes);
+    new TemporaryChanges(steps, reader).admit(plain, changes);
     Optional<Stored> replaced = namesake(reader, permissions, plain, revert.isPresent());
     replaced.ifPresent(old -> checkReplaceable(reader, permissions, request, old.rollout()));
     Transaction transaction = new Transaction(reader).storeParts(draft.id(), parts);
@@ -190,7 +191,8 @@ record Drafts(StepRunner steps) {
         "",
         List.of(),
         Signature.NONE,
-        Rejection.NONE);
+        Rejection.NONE,
+        request.deadline());
   }
 
   /** The record that has the name in this environment, or else in the only one that overlaps it. */
@@ -276,7 +278,7 @@ record Drafts(StepRunner steps) {
   }
 
   /** In key order, with the present values, and without those that change nothing. */
-  private static List<Change> againstPresent(
+  static List<Change> againstPresent(
       RolloutReader reader, List<Change> wanted, LayerOrder order, Refusals refusals) {
     Set<Key> overtaking = order.overtaking(wanted);
     List<Change> changes = new ArrayList<>();
@@ -318,8 +320,7 @@ record Drafts(StepRunner steps) {
     return Finding.refusal(Kind.CONFLICT, key.toString(), "another client has modified this key");
   }
 
-  private static List<String> layers(
-      ApplicationKeys target, List<Change> changes, Refusals refusals) {
+  static List<String> layers(ApplicationKeys target, List<Change> changes, Refusals refusals) {
     Set<String> layers = new LinkedHashSet<>();
     for (Change change : changes) {
       String key = change.key().toString();
@@ -347,7 +348,7 @@ record Drafts(StepRunner steps) {
     return List.copyOf(layers);
   }
 
-  private static void checkReplaceable(
+  private void checkReplaceable(
       RolloutReader reader, Permissions permissions, NewDraft request, Rollout old) {
     if (!request.replace()) {
       throw new StoreException(
@@ -355,6 +356,7 @@ record Drafts(StepRunner steps) {
           "the name " + old.title() + " is in use; choose another one, or replace it");
     }
     permissions.checkMayChange(reader, old);
+    new TemporaryChanges(steps, reader).requireRestored(old);
     if (old.state() == Rollout.State.ACTIVE) {
       throw StepRunner.wrongState(old, "abort it first");
     }
@@ -491,10 +493,15 @@ record Drafts(StepRunner steps) {
     }
   }
 
-  StepRunner.Attempt<Status> delete(RolloutReader reader, Requester who, Name name) {
+  /** With {@code valuesDeleted}, a deadline has nothing to restore. */
+  StepRunner.Attempt<Status> delete(
+      RolloutReader reader, Requester who, Name name, boolean valuesDeleted) {
     Permissions permissions = steps.permissions(who.caller());
     Stored stored = steps.lookup(reader, permissions).find(name, any -> true);
     permissions.checkMayChange(reader, stored.rollout());
+    if (!valuesDeleted) {
+      new TemporaryChanges(steps, reader).requireRestored(stored.rollout());
+    }
     if (stored.rollout().state() == Rollout.State.ACTIVE) {
       throw StepRunner.wrongState(stored.rollout(), "abort it first");
     }

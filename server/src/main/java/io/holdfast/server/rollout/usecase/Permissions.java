@@ -14,6 +14,7 @@ import io.holdfast.server.member.usecase.HiddenValues;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Deadline;
 import io.holdfast.server.rollout.Identity;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
@@ -96,7 +97,17 @@ record Permissions(AuthState auth, Caller caller) {
   /** The record without what this caller may not know. */
   Rollout shown(Rollout rollout) {
     return withoutOthers(
-        withoutSchemaFindings(maySeeFindings(rollout) ? rollout : withoutNames(rollout)));
+        withoutDeadlineDetail(
+            withoutSchemaFindings(maySeeFindings(rollout) ? rollout : withoutNames(rollout))));
+  }
+
+  /** It can name the keys and properties of each changed layer. */
+  private Rollout withoutDeadlineDetail(Rollout rollout) {
+    Deadline deadline = rollout.draft().deadline();
+    String hidden = "only those who may read all its layers see the details";
+    return deadline.detail().isEmpty() || mayReadAll(rollout.draft().layers())
+        ? rollout
+        : rollout.with(rollout.draft().with(deadline.in(deadline.state(), hidden)));
   }
 
   /** A draft of several applications names only those that the caller may read. */

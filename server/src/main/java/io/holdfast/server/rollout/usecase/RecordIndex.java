@@ -43,6 +43,7 @@ final class RecordIndex implements AppliedListener {
   private final NavigableMap<String, Map<String, Summary>> byTarget = new ConcurrentSkipListMap<>();
   private final Map<String, Summary> driven = new ConcurrentSkipListMap<>();
   private final Map<String, Summary> wide = new ConcurrentSkipListMap<>();
+  private final Map<String, Summary> deadlines = new ConcurrentSkipListMap<>();
   private final Set<String> changed = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean anyChanged = new AtomicBoolean(true);
   private final AtomicLong heapBytes = new AtomicLong();
@@ -75,6 +76,16 @@ final class RecordIndex implements AppliedListener {
   /** The result may be behind the store. */
   Collection<Summary> lastKnown() {
     return byName.values();
+  }
+
+  /** The result may be behind the store. */
+  Collection<Summary> lastKnownWithDeadline() {
+    return deadlines.values();
+  }
+
+  List<Summary> withDeadline(RolloutReader reader) {
+    catchUp(reader);
+    return List.copyOf(deadlines.values());
   }
 
   List<Summary> active(RolloutReader reader) {
@@ -171,6 +182,7 @@ final class RecordIndex implements AppliedListener {
     heapBytes.addAndGet(
         next.map(RecordIndex::bytesOf).orElse(0L) - (former == null ? 0 : bytesOf(former)));
     wide.compute(name, (same, old) -> next.filter(one -> !one.reached().isEmpty()).orElse(null));
+    deadlines.compute(name, (same, old) -> next.filter(Summary::hasDeadline).orElse(null));
     driven.compute(name, (same, old) -> next.filter(Summary::isDriven).orElse(null));
     next.ifPresent(
         one ->

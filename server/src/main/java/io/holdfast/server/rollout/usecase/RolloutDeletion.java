@@ -179,7 +179,7 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
             found -> {
               CompletionStage<?> done = CompletableFuture.completedStage(null);
               for (Rollout one : found.body()) {
-                ApplicationStep delete = same -> rollouts.delete(same, nameOf(one));
+                ApplicationStep delete = same -> rollouts.deleteWithApplication(same, nameOf(one));
                 done =
                     done.thenCompose(earlier -> delete.doneIf(EtcdError.NO_SUCH_ROLLOUT).run(who));
               }

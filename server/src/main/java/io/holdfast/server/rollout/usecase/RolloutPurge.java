@@ -192,6 +192,15 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
                 + " is in progress, and keeps its values; let it end or abort it, and purge again");
         return;
       }
+      if (rollout.draft().deadline().isPending()
+          && WorkMeter.part(
+              () -> new TemporaryChanges(steps, reader).restoreOf(rollout).isNeeded())) {
+        remaining.add(
+            "the temporary change "
+                + name
+                + " keeps the values that it will restore; wait for its deadline or cancel that, and purge again");
+        return;
+      }
       if (!rollout.hasEnded()) {
         if (rollout.draft().isRejected()) {
           notes.add("deleted the draft " + name + ", which was rejected");

@@ -23,6 +23,7 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Deadline;
 import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Joining;
 import io.holdfast.server.rollout.Rollout;
@@ -59,7 +60,12 @@ public final class RolloutUseCases {
    *
    * @param note is shown with its plan; empty for none
    */
-  public record NewDraft(String name, String target, String message, boolean replace, String note) {
+  public record NewDraft(
+      String name, String target, String message, boolean replace, String note, Deadline deadline) {
+    public NewDraft(String name, String target, String message, boolean replace, String note) {
+      this(name, target, message, replace, note, Deadline.NONE);
+    }
+
     public NewDraft(String name, String target, String message, boolean replace) {
       this(name, target, message, replace, "");
     }
@@ -152,6 +158,7 @@ public final class RolloutUseCases {
   private final Joins joins;
   private final RolloutDriver driver;
   private final WaitingDrafts waiting;
+  private final DeadlineTimer deadlines;
   private final OtherMembers others;
   private final Extensions extensions;
 
@@ -160,7 +167,7 @@ public final class RolloutUseCases {
     Replica replica = context.replica();
     Set<Exemption> large = Set.of(Exemption.LARGE);
     this.member = replica.context();
-    RecordIndex index = new RecordIndex(member::store);
+    RecordIndex index = gate.records();
     replica.heap().include(index::heapBytes);
     member.applier().addListener(index);
     this.extensions = context.useCases().extensions();
@@ -188,6 +195,7 @@ public final class RolloutUseCases {
     ChangeNotifier signals = new ChangeNotifier();
     member.applier().addListener(signals);
     this.driver = new RolloutDriver(steps.urgent(), workers, signals, replica.lessor());
+    this.deadlines = new DeadlineTimer(steps.urgent().withReserve(), workers.largeDrafts);
     this.waiting = new WaitingDrafts(steps, workers.largeDrafts);
   }
 
@@ -195,12 +203,17 @@ public final class RolloutUseCases {
   public void tick(long nowNanos) {
     driver.tick(nowNanos);
     waiting.tick(nowNanos);
+    deadlines.tick(nowNanos);
     guard.tick(nowNanos);
   }
 
   /** Keeps the effects of approved rollouts in progress as they are. */
   public WriteCheck guard() {
     return guard;
+  }
+
+  public DeadlineTimer deadlines() {
+    return deadlines;
   }
 
   public WaitingDrafts waiting() {
@@ -269,7 +282,17 @@ public final class RolloutUseCases {
   }
 
   public CompletionStage<Response<Status>> delete(Requester who, Name name) {
-    return steps.take(who, reader -> drafts.delete(reader, who, name));
+    return steps.take(who, reader -> drafts.delete(reader, who, name, false));
+  }
+
+  CompletionStage<Response<Status>> deleteWithApplication(Requester who, Name name) {
+    return steps.take(who, reader -> drafts.delete(reader, who, name, true));
+  }
+
+  /** Makes a temporary change permanent, or asks for the approval of that. */
+  public CompletionStage<Response<Status>> cancelDeadline(Requester who, Name name) {
+    return steps.take(
+        who, reader -> new DeadlineSteps(steps.withReserve(), reader).cancel(who, name));
   }
 
   public CompletionStage<Response<Status>> start(

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.replica.StoreView;
@@ -31,6 +32,13 @@ record SharedDrafts(StepRunner steps, RolloutUseCases rollouts) implements Draft
   public List<Rule> rules(StoreView store, Caller caller) {
     return new Queries(steps, new RolloutReader(store), steps.permissions(caller))
         .rules().stream().map(rule -> new Rule(rule.prefix(), rule.approverRole())).toList();
+  }
+
+  @Override
+  public List<PendingRestore> pendingRestores(
+      StoreView store, Caller caller, ApplicationKeys application) {
+    return new TemporaryChanges(steps, new RolloutReader(store))
+        .restoresOf(application, steps.permissions(caller));
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Payload;
 import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.rest.v1.DeadlineBody;
 import io.holdfast.server.rest.v1.PropertyUpdate;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -60,7 +61,9 @@ public class PropertiesResource {
           List<String> unchecked,
       @Schema(description = "Whose rules apply: smallrye or spring. Absent if it is not known.")
           String dialect,
-      @Schema(description = "Such as a profile that does not exist.") List<String> warnings) {}
+      @Schema(description = "Such as a profile that does not exist.") List<String> warnings,
+      @Schema(description = "The temporary changes that are not undone yet.")
+          List<DeadlineBody> deadlines) {}
 
   /** One property. */
   public record Property(
@@ -230,7 +233,8 @@ public class PropertiesResource {
             .toList(),
         List.copyOf(found.getUncheckedList()),
         emptyToNull(found.getDialect()),
-        List.copyOf(found.getWarningsList()));
+        List.copyOf(found.getWarningsList()),
+        found.getDeadlinesList().stream().map(DeadlineBody::of).toList());
   }
 
   private static Property of(EffectiveProperty property, String group, boolean reveal) {

@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.etcdserverpb.TxnRequest;
+import io.holdfast.api.holdfastpb.DeadlineInfo;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.DeclaredSecret;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
@@ -52,11 +53,13 @@ import io.holdfast.server.grpc.Failures;
 import io.holdfast.server.grpc.PlanMessages;
 import io.holdfast.server.grpc.Requests;
 import io.holdfast.server.grpc.memory.CallMemory;
+import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.schema.Mode;
 import io.holdfast.server.schema.SchemaFile;
 import io.holdfast.server.schema.StoredSchema;
 import io.holdfast.server.schema.application.PropertyTable;
+import io.holdfast.server.schema.application.TemporaryProperties;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
 import io.holdfast.server.schema.usecase.SchemaUseCases.Verdict;
@@ -64,6 +67,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** {@code holdfastpb.Schemas}. */
 public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
@@ -72,8 +76,10 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   private static final int DIALECTS_MAX = 1_000;
 
   private final SchemaUseCases schemas;
+  private final Supplier<DraftService> drafts;
 
-  public SchemasGrpcService(SchemaUseCases schemas) {
+  public SchemasGrpcService(SchemaUseCases schemas, Supplier<DraftService> drafts) {
+    this.drafts = drafts;
     this.schemas = schemas;
   }
 
@@ -346,12 +352,14 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                     reversed(request.getProfilesList()),
                     PlanMessages.dialect(request.getDialect()),
                     request.getMaskEncrypted(),
-                    request.getExpand()),
+                    request.getExpand(),
+                    drafts.get()),
         (header, read) -> {
           PropertyTable found = read.table();
           return PropertiesResponse.newBuilder()
               .setHeader(header)
               .addAllWarnings(read.warnings())
+              .addAllDeadlines(read.temporary().stream().map(SchemasGrpcService::deadline).toList())
               .addAllLayers(found.layers())
               .addAllUnreadableLayers(found.unreadableLayers())
               .addAllVersions(found.versions())
@@ -363,6 +371,18 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
                   found.rows().stream().map(row -> property(row, request.getReveal())).toList())
               .build();
         });
+  }
+
+  private static DeadlineInfo deadline(TemporaryProperties temporary) {
+    DraftService.PendingRestore restore = temporary.restore();
+    return DeadlineInfo.newBuilder()
+        .setDurationMillis(restore.durationMillis())
+        .setState(restore.failing() ? "failing" : "pending")
+        .setDueMillis(restore.dueMillis())
+        .setDetail(restore.detail())
+        .setRollout(restore.reference())
+        .addAllProperties(temporary.names())
+        .build();
   }
 
   private static ApplicationKeys place(PropertiesRequest request) {

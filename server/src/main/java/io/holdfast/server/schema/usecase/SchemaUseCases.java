@@ -17,6 +17,7 @@ import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.ClientWork;
 import io.holdfast.server.member.replica.MemberContext;
+import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.OtherMembers;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.mvcc.Key;
@@ -32,6 +33,7 @@ import io.holdfast.server.schema.TeamSecrets;
 import io.holdfast.server.schema.Viewer;
 import io.holdfast.server.schema.Write;
 import io.holdfast.server.schema.application.PropertyTable;
+import io.holdfast.server.schema.application.TemporaryProperties;
 import io.holdfast.server.schema.instance.InstanceTable;
 import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.KeyValueService;
@@ -64,7 +66,8 @@ public record SchemaUseCases(
     OtherMembers others,
     Optional<ResponseMemory> memory) {
   /** An application's properties, with the warnings about the request. */
-  public record Properties(PropertyTable table, List<String> warnings) {}
+  public record Properties(
+      PropertyTable table, List<TemporaryProperties> temporary, List<String> warnings) {}
 
   private static final long NEXT_SECONDS_DEFAULT = Duration.ofDays(1).toSeconds();
   private static final long NEXT_SECONDS_MAX = Duration.ofDays(90).toSeconds();
@@ -363,7 +366,8 @@ public record SchemaUseCases(
       List<String> profiles,
       Optional<Dialect> assumed,
       boolean maskEncrypted,
-      boolean expand) {
+      boolean expand,
+      DraftService drafts) {
     return read(
         caller,
         check -> {
@@ -371,8 +375,11 @@ public record SchemaUseCases(
               .applier()
               .auth()
               .checkKeys(caller, KeyRange.prefix(place.target()), AccessKind.READ);
+          PropertyTable table = check.table(place, profiles, assumed, maskEncrypted, expand);
           return new Properties(
-              check.table(place, profiles, assumed, maskEncrypted, expand),
+              table,
+              check.temporary(
+                  place, profiles, table, drafts.pendingRestores(check.store(), caller, place)),
               check.directory().unknownProfiles().ofRead(place, profiles));
         });
   }

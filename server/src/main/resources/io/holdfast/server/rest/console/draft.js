@@ -1,4 +1,5 @@
 // Saves reviewed changes as a draft, which is approved and rolled out later.
+import {durationText} from './deadline.js';
 import {ask, field, input, note} from './dom.js';
 import {folderOf, placeOf} from './places.js';
 import {foldersAbove} from './rights.js';
@@ -25,16 +26,17 @@ export const proposedName = target =>
  * Resolves with the draft's name and ID, or with undefined if the visitor cancels. `create` replaces the request that stores the changes.
  * It asks for a message only if `message` is undefined.
  */
-export async function saveAsDraft(target, changes, {overrides, message, replaced, needsApproval, create}) {
+export async function saveAsDraft(target, changes, {overrides, message, replaced, needsApproval, create, durationSeconds}) {
   let name;
   const [title, verb] = needsApproval ? ['Request approval', 'Send request'] : ['Save as draft', 'Save draft'];
   await ask(title, verb, async data => {
     const draft = {name: data.get('name').trim(), target: data.get('target').trim().replace(/\/?$/, '/'), message: (message ?? data.get('message')).trim(),
-      replace: data.get('name').trim() === replaced?.name};
+      replace: data.get('name').trim() === replaced?.name, durationSeconds};
     name = referenceOf(await overrides.send(headers => (create ? create(draft, headers) : postInParts('rollouts', draft, changes, headers))));
     draftsChanged();
   },
   note(needsApproval && 'The changes become a draft in the inbox of its approvers. ', 'No instance sees a draft until you start its rollout.'),
+  durationSeconds !== undefined && note(durationText(durationSeconds)),
   message === undefined && field('Message (optional)', input('message', {placeholder: 'Why this change is needed'})),
   field('Name', input('name', {value: replaced?.name ?? proposedName(target), required: true, class: 'key'})),
   field('Application folder', input('target', {value: target, required: true, readonly: Boolean(create), class: 'key'})));

@@ -2,6 +2,7 @@
 import * as api from './api.js';
 import {prefixRange, toWire} from './bytes.js';
 import {readLayers, shownChange} from './catalog.js';
+import {deadlineMark, deadlineNotices, deadlineOf} from './deadline.js';
 import {address, ask, badge, bar, button, count, dialog, element, field, fill, input, note, problem, select, table, tableRow} from './dom.js';
 import {changedEdits, changesOf, editsOf, hasKeyIn, isLiteralNow, writableLayers} from './edits.js';
 import {REPORTS, readReports} from './instances.js';
@@ -160,7 +161,8 @@ class PropertyTable {
 
   #update(stored, read) {
     const reports = (read?.reports ?? []).filter(report => report.selected);
-    const properties = stored.properties.map(property => ({...property, instances: Object.groupBy(read?.states.get(property.name) ?? [], ({state}) => state)}))
+    const properties = stored.properties.map(property => ({...property, deadline: deadlineOf(stored.deadlines ?? [], property.name),
+      instances: Object.groupBy(read?.states.get(property.name) ?? [], ({state}) => state)}))
       .sort((one, other) => compare(one.name, other.name));
     const elsewhere = Map.groupBy((read?.reports ?? []).map(placeOfReport)
       .filter(place => folderOf(place) === folderOf(this.#place) && place.profile !== this.#place.profile), place => place.profile);
@@ -193,6 +195,7 @@ class PropertyTable {
       'For types, defaults and checks, start the application with ', element('code', {}, 'holdfast.config.publish-schema=true'), '.'),
     unchecked.length > 0 && element('details', {class: 'unchecked', open: this.#summary.querySelector('details')?.open},
       element('summary', {}, 'Checks that are off'), element('ul', {}, unchecked.map(reason => element('li', {}, reason)))),
+    deadlineNotices(this.#state.deadlines ?? [], properties),
     warnings.map(text => element('p', {class: 'notice warn'}, `${text}.`)),
     unreadable.length > 0 && element('p', {class: 'notice warn'}, `You cannot read ${unreadable.join(', ')}. The application may get other values from there.`));
     if (!fresh.isEqualNode(this.#summary.firstChild)) {
@@ -254,7 +257,7 @@ class PropertyTable {
     const author = source && this.#state.authors.get(source.modRevision);
     [
       [[property.unknown, property.suggestion], () => nameCell(property)],
-      [edit ? [edit.isRemoved, edit.isFreeText, edit.layer, edit.property.secret] : [property.value, property.problem, property.declared?.buildTime, property.secret, source, writable],
+      [edit ? [edit.isRemoved, edit.isFreeText, edit.layer, edit.property.secret] : [property.value, property.problem, property.declared?.buildTime, property.secret, source, writable, property.deadline],
         () => (edit ? this.#editor(edit) : this.#valueCell(property, writable))],
       [[sourcesOf(property), property.secret, edit && [edit.isRemoved], writable], () => this.#layerCell(property, edit, writable)],
       [property.declared, ({declared} = property) => declared && [element('code', {}, shownName(typeOf(declared))), rulesOf(declared) && note(rulesOf(declared))]],
@@ -283,6 +286,7 @@ class PropertyTable {
     return [
       element('div', {class: 'value'}, element('div', {class: 'grow'}, value === undefined ? quiet('not set') : shownProperty(property, value)),
         isEditable && button('Edit', () => this.#begin(this.#current(name)), {class: 'small', 'aria-label': `Edit ${name}`})),
+      deadlineMark(property.deadline),
       property.problem && element('p', {class: 'notice bad'}, property.problem),
       property.source && property.declared?.buildTime && element('p', {class: 'notice warn'}, 'No effect: the build has fixed this setting.'),
     ];

@@ -2,6 +2,7 @@
 // A change is {key, before, after, warning, skipped}; `before` and `after` are entries, or undefined for no key.
 // It may also have `isSecret`, `isRequired` if it cannot be deselected, a `note`, the `lease` of a new key, and for a deletion the key that the value is `movedTo`.
 import * as api from './api.js';
+import {DurationField} from './deadline.js';
 import {difference, sameValue} from './diff.js';
 import {address, badge, bar, button, closed, count, dialog, element, field, fill, form, input, note, problem, say, submit} from './dom.js';
 import {guessTarget, proposedName, saveAsDraft, targetOf} from './draft.js';
@@ -121,6 +122,7 @@ class Review {
   #plan = element('div');
   #required = element('div');
   #message = input('message', {placeholder: 'Why this change is needed', maxlength: 1000, spellcheck: 'true'});
+  #duration;
   #corrections = NO_CORRECTIONS;
   #overrides;
   #buttons = element('div', {class: 'bar'});
@@ -148,6 +150,8 @@ class Review {
     this.#correct = correct;
     this.#replaced = replaced;
     this.#message.value = message;
+    this.#duration = new DurationField(replaced);
+    this.#duration.element.addEventListener('input', () => this.#showButtons());
     this.#verb = verb;
     this.#changes = changes.map(change => (mayChange(change) ? change
       : {...change, skipped: true, warning: 'You do not have permission to change this key.'}));
@@ -178,7 +182,7 @@ class Review {
       }));
     this.#buttons.replaceChildren(this.#cancel, this.#tally);
     fill(this.#content, notice && problem(notice), form(() => (this.#mustBeDraft() ? this.#saveDraft() : this.#apply()), list, this.#verdict,
-      this.#prefix !== undefined && field('Message (optional)', this.#message), this.#overrides.element, this.#buttons));
+      this.#prefix !== undefined && field('Message (optional)', this.#message), this.#duration.element, this.#overrides.element, this.#buttons));
     this.#check();
     list.focus();
     return list;
@@ -249,11 +253,17 @@ class Review {
     this.#showButtons();
   }
 
+  /** The member creates the draft of a promotion, without a duration. */
+  #canBeTemporary() {
+    return this.#target() !== undefined && !this.#corrections.createDraft;
+  }
+
   #mustBeDraft() {
-    return Boolean(this.#replaced) || (this.#needsApproval && !this.#overrides.selected.emergency && this.#target() !== undefined);
+    return Boolean(this.#replaced) || this.#duration.isSet || (this.#needsApproval && !this.#overrides.selected.emergency && this.#target() !== undefined);
   }
 
   #showButtons() {
+    this.#duration.offer(this.#canBeTemporary());
     const buttons = this.#mustBeDraft() ? [submit(this.#needsApproval ? 'Request approval' : 'Save as draft')] : [submit(this.#verb),
       this.#target() !== undefined && button('Save as draft', () => this.#saveDraft().catch(failure => this.#render(failure.message)))];
     while (this.#cancel.previousSibling) {
@@ -329,6 +339,9 @@ class Review {
 
   async #saveDraft() {
     this.#requireValidSelection();
+    if (this.#duration.isSet && !this.#canBeTemporary()) {
+      throw new Error('Only a draft of one application can be temporary, and not a promotion. Clear “Undo after”, or select other changes.');
+    }
     const contested = this.#preview.findings.filter(({kind}) => kind === 'conflict').map(({key}) => key);
     if (contested.length > 0) {
       await this.#conflict(contested);
@@ -336,7 +349,7 @@ class Review {
     }
     const name = await saveAsDraft(this.#target(), this.#chosen().map(toRequest),
       {overrides: this.#overrides, message: this.#message.isConnected ? this.#message.value : undefined,
-        replaced: this.#replaced, needsApproval: this.#needsApproval, create: this.#corrections.createDraft});
+        replaced: this.#replaced, needsApproval: this.#needsApproval, create: this.#corrections.createDraft, durationSeconds: this.#duration.seconds});
     if (name) {
       this.outcome = DRAFTED;
       this.box.close();

@@ -1,5 +1,6 @@
 // One draft or rollout: its state, its stages, its instances and its changes.
 import * as api from './api.js';
+import {deadlineSection} from './deadline.js';
 import {difference} from './diff.js';
 import {address, badge, bar, button, count, duration, element, facts, note, problem, table, time} from './dom.js';
 import {evidenceTable, remarks} from './evidence.js';
@@ -160,6 +161,7 @@ function summary(rollout, trouble, poll, openedId, shownId) {
       conflicts.slice(0, 3).map((key, at) => [at > 0 && ', ', element('code', {}, shownName(key))]), conflicts.length > 3 && ', …'),
     rejection && problem(element('strong', {}, `Rejected by ${rejection.user}: `), rejection.message),
     skipNotice(rollout),
+    deadlineSection(rollout, poll),
     remarks(rollout),
     needsApproval && !rejection && element('p', {class: 'notice warn'}, 'It needs the approval of someone other than its author before it can start.'),
     needsApproval && rollout.draftId !== openedId

@@ -1,6 +1,7 @@
 // The buttons of a draft or rollout, and the dialogs that confirm them.
 import * as api from './api.js';
 import {readAlerts} from './alerts.js';
+import {durationText} from './deadline.js';
 import {address, ask, bar, button, checkbox, count, element, field, input, note, select} from './dom.js';
 import {Overrides} from './overrides.js';
 import {addressOf} from './places.js';
@@ -55,6 +56,7 @@ function ownActions(rollout, action, canStart) {
 
 const approve = rollout => ask(`Approve ${rollout.name}`, 'Approve', () => postReviewed(rollout, 'approve'),
   note(`You approve the changes to ${count(rollout.keys, 'key')}. Anyone who may write them can then start the rollout.`),
+  rollout.deadline && note(durationText(rollout.deadline.durationSeconds)),
   note('The approval ends if other changes alter what they do to the protected properties.'),
   !rollout.layers.every(prefix => mayRead({prefix})) && note('Its changes to keys that you may not read need no approval.'));
 

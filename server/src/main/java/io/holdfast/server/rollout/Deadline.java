@@ -1,0 +1,82 @@
+package io.holdfast.server.rollout;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+
+/**
+ * When a temporary change is undone, and what has become of that. It is part of a stored record.
+ *
+ * @param durationMillis from the publication; 0 for a permanent change
+ * @param dueMillis by the clock of the member that published it; 0 until then
+ * @param detail why the restore fails, what it has left, or who has cancelled it
+ * @param cancelRequestedBy who waits for an approval to cancel it; has no name if nobody does
+ */
+public record Deadline(
+    long durationMillis, State state, long dueMillis, String detail, Identity cancelRequestedBy) {
+  private static final Identity NOBODY = new Identity("", "");
+  private static final long DURATION_MILLIS_MIN = 1_000;
+  private static final long DURATION_MILLIS_MAX = Duration.ofDays(30).toMillis();
+  private static final int DETAIL_CHARS_MAX = 1_000;
+
+  /** That of a permanent change. */
+  public static final Deadline NONE = new Deadline(0, State.UNPUBLISHED, 0, "", NOBODY);
+
+  /** The leader retries a failing restore until it succeeds or is cancelled. */
+  public enum State {
+    UNPUBLISHED,
+    PENDING,
+    FAILING,
+    RESTORED,
+    CANCELLED
+  }
+
+  /** Returns that of a new draft; throws INVALID_ROLLOUT. */
+  public static Deadline after(long durationMillis) {
+    if (durationMillis < DURATION_MILLIS_MIN || durationMillis > DURATION_MILLIS_MAX) {
+      throw Change.invalid("a temporary change must last between one second and 30 days");
+    }
+    return new Deadline(durationMillis, State.UNPUBLISHED, 0, "", NOBODY);
+  }
+
+  public boolean exists() {
+    return durationMillis > 0;
+  }
+
+  /** Whether the leader has yet to restore the previous values. */
+  public boolean isPending() {
+    return state == State.PENDING || state == State.FAILING;
+  }
+
+  /** Starts the time, unless it has started before. */
+  public Deadline published(long nowMillis) {
+    return exists() && state == State.UNPUBLISHED
+        ? new Deadline(durationMillis, State.PENDING, nowMillis + durationMillis, "", NOBODY)
+        : this;
+  }
+
+  /** Moves it to a state. A request to cancel it lasts only while it is pending. */
+  public Deadline in(State next, String why) {
+    return new Deadline(
+        durationMillis,
+        next,
+        dueMillis,
+        Texts.shortened(why, DETAIL_CHARS_MAX),
+        next == State.PENDING || next == State.FAILING ? cancelRequestedBy : NOBODY);
+  }
+
+  public Deadline withCancelRequest(Identity by) {
+    return new Deadline(durationMillis, state, dueMillis, detail, by);
+  }
+
+  /** Returns the duration for messages, such as 1h30m. */
+  public String describeDuration() {
+    return Duration.ofMillis(durationMillis).toString().substring(2).toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the time for messages. */
+  public String describeDue() {
+    return Instant.ofEpochMilli(dueMillis).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}

@@ -1,0 +1,121 @@
+package io.holdfast.server.rollout.restore;
+
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.replica.PinnedView;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.Texts;
+import io.holdfast.server.rollout.Value;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What the deadline of a published temporary change would do at one revision of the store. */
+public record Restore(Map<Key, KeyRestore> keys) {
+  private static final int VERSIONS_MAX = 100;
+  private static final int VERSION_BYTES_MAX = 4 << 20;
+  private static final int NAMES_MAX = 10;
+
+  public static Restore of(RolloutReader reader, MvccStore store, Rollout done) {
+    return assuming(reader, store, done, Map.of());
+  }
+
+  /** Decides as if some keys had other values. */
+  public static Restore assuming(
+      RolloutReader reader, MvccStore store, Rollout done, Map<Key, Optional<Value>> assumed) {
+    long published = reader.creationOf(KeyRange.single(RolloutKeys.completed(done.draft().id())));
+    PinnedView history = new PinnedView(store, reader.revision(), bytes -> {});
+    Map<Key, KeyRestore> keys = new LinkedHashMap<>();
+    for (Change change : reader.changes(done.draft())) {
+      Key key = change.key();
+      String path = key.toString().substring(done.layerOf(key.toString()).length());
+      KeyRestore one =
+          WorkMeter.part(
+              () ->
+                  KeyRestore.of(
+                      path,
+                      change,
+                      assumed.getOrDefault(key, reader.held(key).value()),
+                      versionsSince(reader, history, change, published)));
+      WorkMeter.hold(one.write().map(Change::sizeBytes).orElse(0L));
+      keys.put(key, one);
+    }
+    return new Restore(keys);
+  }
+
+  /**
+   * Returns the newest earlier values that are not compacted. They show that a property was changed
+   * although it has the temporary value again. Revisions alone do not: re-encryption changes those.
+   */
+  private static List<Optional<Octets>> versionsSince(
+      RolloutReader reader, PinnedView history, Change change, long published) {
+    List<Optional<Octets>> versions = new ArrayList<>();
+    Key key = change.key();
+    if (change.after().isEmpty()) {
+      // Whatever the key has held since then differs from its absence.
+      history
+          .store()
+          .keysChangedAfter(
+              KeyRange.single(key), published, any -> versions.add(Optional.of(Octets.EMPTY)));
+      return versions;
+    }
+    Optional<KeyValue> version = reader.pair(key);
+    if (version.filter(one -> one.createRevision() > published).isPresent()) {
+      return List.of(Optional.empty());
+    }
+    long bytes = 0;
+    while (version.filter(one -> one.modRevision() > published).isPresent()
+        && versions.size() < VERSIONS_MAX
+        && bytes < VERSION_BYTES_MAX) {
+      version = history.versionAt(key, version.orElseThrow().modRevision() - 1);
+      version.ifPresent(one -> versions.add(Optional.of(Octets.of(one.value()))));
+      bytes += version.map(one -> one.value().length).orElse(0);
+    }
+    return versions;
+  }
+
+  /** Returns the writes, each with the stored value as its former one. */
+  public List<Change> changes() {
+    return keys.values().stream().flatMap(one -> one.write().stream()).toList();
+  }
+
+  /** Whether anything still has its temporary value. */
+  public boolean isNeeded() {
+    return keys.values().stream().anyMatch(one -> one.blocked() || one.write().isPresent());
+  }
+
+  /** Says why it cannot be written, if it cannot. */
+  public Optional<String> obstacle() {
+    return keys.entrySet().stream()
+        .filter(one -> one.getValue().blocked())
+        .findFirst()
+        .map(
+            one ->
+                Texts.shortened(one.getKey().toString())
+                    + " was edited in such a way that "
+                    + describe(one.getValue().temporary())
+                    + " cannot be restored automatically; restore that in the document");
+  }
+
+  /** Names the properties that stay as somebody else has changed them; empty if there are none. */
+  public String describeLeft() {
+    List<String> left = keys.values().stream().flatMap(one -> one.left().stream()).toList();
+    return left.isEmpty() ? "" : "changed since, and not restored: " + describe(left);
+  }
+
+  /** Names the first few properties. */
+  public static String describe(List<String> names) {
+    return names.stream().limit(NAMES_MAX).map(Texts::shortened).collect(Collectors.joining(", "))
+        + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
+  }
+}

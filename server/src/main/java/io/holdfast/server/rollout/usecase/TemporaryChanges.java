@@ -1,0 +1,173 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.apply.Feature;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Deadline;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.Value;
+import io.holdfast.server.rollout.restore.KeyRestore;
+import io.holdfast.server.rollout.restore.Restore;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Tells drafts, plans and approval rules about the changes whose deadlines are pending. */
+record TemporaryChanges(StepRunner steps, RolloutReader reader) {
+  private static final int NOTES_MAX = 3;
+
+  /** Those that can have keys in the own layers of an application. */
+  private static Stream<Rollout> pending(
+      RecordIndex index, RolloutReader reader, ApplicationKeys owner) {
+    return index.withDeadline(reader).stream()
+        .filter(one -> owner.target().startsWith(one.target()))
+        .flatMap(one -> reader.find(one.name()).stream())
+        .map(Stored::rollout)
+        .filter(one -> one.draft().deadline().isPending());
+  }
+
+  /** Includes those of the shared layers. */
+  private Stream<Rollout> reaching(ApplicationKeys application) {
+    return application.owners().stream()
+        .flatMap(owner -> pending(steps.index(), reader, owner))
+        .distinct();
+  }
+
+  /** Returns what temporary changes have written in the application that a layer belongs to. */
+  static List<Change> near(RecordIndex index, RolloutReader reader, String layer) {
+    return pending(index, reader, ApplicationKeys.of(layer).withoutProfile())
+        .flatMap(one -> reader.changes(one.draft()).stream())
+        .toList();
+  }
+
+  Restore restoreOf(Rollout done) {
+    return Restore.of(reader, steps.member().store(), done);
+  }
+
+  /** Fails unless a new draft can have its deadline. */
+  void admit(Rollout draft, List<Change> changes) {
+    if (!draft.draft().deadline().exists()) {
+      return;
+    }
+    steps.commands().levels().require(Feature.DEADLINES);
+    if (draft.isWide()) {
+      throw StepRunner.invalid(
+          "a temporary change belongs to one application; create a draft for each");
+    }
+    Map<Key, Optional<Value>> proposed =
+        changes.stream().collect(Collectors.toMap(Change::key, Change::after));
+    pending(steps.index(), reader, draft.place()).forEach(one -> requireApart(one, proposed));
+  }
+
+  /** The later deadline would restore the earlier temporary value, which would then stay. */
+  private void requireApart(Rollout earlier, Map<Key, Optional<Value>> proposed) {
+    Restore afterwards = Restore.assuming(reader, steps.member().store(), earlier, proposed);
+    List<String> shared = new ArrayList<>();
+    for (Map.Entry<Key, KeyRestore> key : restoreOf(earlier).keys().entrySet()) {
+      Set<String> still = new HashSet<>(afterwards.keys().get(key.getKey()).temporary());
+      key.getValue().temporary().stream().filter(one -> !still.contains(one)).forEach(shared::add);
+    }
+    if (!shared.isEmpty()) {
+      throw new StoreException(
+          EtcdError.ROLLOUT_STATE,
+          earlier.title()
+              + " has changed "
+              + Restore.describe(shared)
+              + " until "
+              + earlier.draft().deadline().describeDue()
+              + "; wait for that, or revert it first");
+    }
+  }
+
+  /** The record has the previous values, so without it the change would be permanent. */
+  void requireRestored(Rollout rollout) {
+    if (rollout.draft().deadline().isPending() && restoreOf(rollout).isNeeded()) {
+      throw new StoreException(
+          EtcdError.ROLLOUT_STATE,
+          rollout.title()
+              + " is undone at "
+              + rollout.draft().deadline().describeDue()
+              + "; wait for that, revert it, or run holdfast rollout cancel-deadline");
+    }
+  }
+
+  /** Returns notes for a draft's plan, which the clients of earlier releases show too. */
+  List<String> notesOn(Rollout draft, Permissions viewer) {
+    List<String> notes = new ArrayList<>();
+    Deadline own = draft.draft().deadline();
+    if (own.exists()) {
+      notes.add(
+          "this change is temporary: "
+              + own.describeDuration()
+              + " after its publication, the previous values are restored without another approval");
+    }
+    reaching(draft.place())
+        .filter(viewer::maySee)
+        .filter(one -> one.meets(draft.draft().layers()) && restoreOf(one).isNeeded())
+        .limit(NOTES_MAX)
+        .forEach(
+            one ->
+                notes.add(
+                    "the temporary change "
+                        + one.title()
+                        + " ends at "
+                        + one.draft().deadline().describeDue()
+                        + "; a value that it hides takes effect then"));
+    return notes;
+  }
+
+  /** Returns the restores that an application still awaits, as far as a user may read them. */
+  List<DraftService.PendingRestore> restoresOf(ApplicationKeys application, Permissions viewer) {
+    List<DraftService.PendingRestore> found = new ArrayList<>();
+    for (Rollout one : reaching(application).filter(viewer::maySee).toList()) {
+      Restore restore = restoreOf(one);
+      Deadline deadline = one.draft().deadline();
+      Deadline shown =
+          viewer
+              .shown(
+                  restore
+                      .obstacle()
+                      .map(why -> one.with(one.draft().with(deadline.in(deadline.state(), why))))
+                      .orElse(one))
+              .draft()
+              .deadline();
+      if (restore.isNeeded()) {
+        found.add(
+            new DraftService.PendingRestore(
+                one.title() + "@" + one.draft().id(),
+                one.draft().layers(),
+                shown.durationMillis(),
+                shown.dueMillis(),
+                shown.state() == Deadline.State.FAILING,
+                shown.detail(),
+                writesOf(one, restore, viewer)));
+      }
+    }
+    return found;
+  }
+
+  /** Of two documents the later one wins, so the writes have the revision of the publication. */
+  private Map<Octets, Optional<StoredValue>> writesOf(
+      Rollout done, Restore restore, Permissions viewer) {
+    long published = reader.modRevision(RolloutKeys.completed(done.draft().id()));
+    Map<Octets, Optional<StoredValue>> writes =
+        Change.asWrites(
+            restore.changes().stream().filter(one -> viewer.mayRead(one.key())).toList());
+    writes.replaceAll((key, value) -> value.map(one -> one.at(published)));
+    return writes;
+  }
+}

@@ -1,0 +1,29 @@
+package io.holdfast.server.schema.application;
+
+import io.holdfast.formats.layers.Application;
+import io.holdfast.formats.layers.EffectiveConfig;
+import io.holdfast.server.member.usecase.DraftService.PendingRestore;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The effective properties that the deadline of a temporary change will set or remove. */
+public record TemporaryProperties(PendingRestore restore, List<String> names) {
+  /** Compares the stored state with the restored one; the strongest profile comes first. */
+  public static TemporaryProperties of(
+      Application stored, List<String> profiles, PendingRestore restore) {
+    EffectiveConfig now = stored.resolve(profiles);
+    EffectiveConfig then = stored.with(restore.writes()).resolve(profiles);
+    return new TemporaryProperties(
+        restore,
+        Stream.concat(now.names().stream(), then.names().stream())
+            .distinct()
+            .filter(name -> !originOf(now, name).equals(originOf(then, name)))
+            .sorted()
+            .toList());
+  }
+
+  private static Optional<List<String>> originOf(EffectiveConfig config, String name) {
+    return config.winner(name).map(one -> List.of(one.property().key(), one.property().text()));
+  }
+}
