@@ -83,8 +83,14 @@ public final class FailoverPolicy<M> {
   private int turn;
   private int expiringLeases;
 
-  /** False until the first response or timeout: the first member may be frozen. */
+  /**
+   * False until the first response or timeout, and again after an idle time: the first member may
+   * be frozen.
+   */
   private boolean pastFirstAttempt;
+
+  /** After an idle time, the members that have not been left yet, until one serves a request. */
+  private final Set<M> unverified = new LinkedHashSet<>();
 
   private long progressNanos;
   private long troubleNanos;
@@ -128,6 +134,7 @@ public final class FailoverPolicy<M> {
         });
     members = next;
     abandoned.retainAll(next.keySet());
+    unverified.retainAll(next.keySet());
     if (!next.containsValue(kept)) {
       kept = null;
     }
@@ -158,6 +165,11 @@ public final class FailoverPolicy<M> {
 
   private void connectionChanged(MemberState<M> state, MemberEvent event, long nowNanos) {
     state.busyEndNanos = nowNanos;
+    if (event == MemberEvent.CONNECTING && wasIdle(nowNanos)) {
+      pastFirstAttempt = false;
+      lastTimedOut = null;
+      unverified.addAll(members.keySet());
+    }
     if (event == MemberEvent.CONNECTED) {
       progressNanos = nowNanos;
       if (state.connection == MemberEvent.CONNECTING) {
@@ -174,6 +186,11 @@ public final class FailoverPolicy<M> {
     state.connectionNanos = nowNanos;
   }
 
+  /** Whether the client has seen neither progress nor failures lately, and so no sign of load. */
+  private boolean wasIdle(long nowNanos) {
+    return nowNanos - progressNanos > RENEWED_NANOS && nowNanos - troubleNanos > RECENT_NANOS;
+  }
+
   private void responded(MemberState<M> state, long nowNanos) {
     state.respondedNanos = nowNanos;
     state.silentEndNanos = nowNanos;
@@ -187,6 +204,7 @@ public final class FailoverPolicy<M> {
     responded(state, nowNanos);
     state.failures = 0;
     pastFirstAttempt = true;
+    unverified.clear();
     if (event == MemberEvent.RENEWED) {
       state.renewedNanos = nowNanos;
       state.busyUntil(nowNanos + RENEWED_NANOS);
@@ -227,6 +245,7 @@ public final class FailoverPolicy<M> {
     }
     pastFirstAttempt = true;
     lastTimedOut = state;
+    unverified.remove(member);
     if (timeout.last()) {
       // Otherwise each retry by the application might come back to this member.
       state.avoidedEndNanos = nowNanos + RECENT_NANOS;
@@ -244,7 +263,8 @@ public final class FailoverPolicy<M> {
   /** Whether the member has shown progress lately, or has had less than half of the timeout. */
   private boolean isBusy(MemberState<M> state, Timeout timeout, long nowNanos) {
     if (state.connection != MemberEvent.CONNECTED) {
-      return isPatient() && state.isConnecting(nowNanos);
+      boolean usedUpRequest = timeout.last() && unverified.contains(state.member);
+      return isPatient() && state.isConnecting(nowNanos) && !usedUpRequest;
     }
     long hadNanos = Math.min(nowNanos - timeout.beganNanos(), nowNanos - state.connectionNanos);
     // After a longer wait, the next member would have no time left to renew a lease.

@@ -10,6 +10,7 @@ import io.holdfast.driver.internal.failover.SimulatedMember.Condition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -116,6 +117,54 @@ class FailoverSimulationTest {
     }
     members.forEach(member -> assertEquals(FLEET / 3.0, (double) watchers(member), FLEET / 20.0));
     assertEquals(List.of(), withLostLease());
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void anIdleClientIsServedWithinOneRequestWhileTwoMembersServe(long seed) {
+    startIdle(seed);
+    for (int fault = 0; fault < 30; fault++) {
+      assertEquals(clients.size(), served(1));
+      simulation.run(simulation.random.nextLong(1, 400));
+      SimulatedMember member = members.get(simulation.random.nextInt(3));
+      member.become(FAULTS.get(fault % FAULTS.size()));
+      simulation.run(40);
+      int tries = member.condition == Condition.SLOW ? 2 : 1;
+      assertEquals(clients.size(), served(tries), "fault " + fault + ": " + member.condition);
+      member.become(Condition.HEALTHY);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void anIdleClientLeavesASecondMemberThatUsesUpItsRequest(long seed) {
+    startIdle(seed);
+    simulation.run(40);
+    members.get(0).become(Condition.FROZEN);
+    members.get(1).handshakeNanos = 60 * SECOND;
+    assertEquals(clients.size(), served(2));
+  }
+
+  @Test
+  void anIdleClientWaitsIfEveryHandshakeIsSlow() {
+    start(1, 0);
+    clients.add(SimulatedClient.idle(simulation, members));
+    simulation.run(40);
+    members.forEach(member -> member.handshakeNanos = 8 * SECOND);
+    assertEquals(1, served(5));
+  }
+
+  private void startIdle(long seed) {
+    start(seed, 0);
+    Stream.generate(() -> SimulatedClient.idle(simulation, members)).limit(12).forEach(clients::add);
+  }
+
+  /** Lets each client send a request, and returns how many got a response. */
+  private int served(int tries) {
+    AtomicInteger served = new AtomicInteger();
+    clients.forEach(client -> client.request(tries, served::incrementAndGet));
+    simulation.run(6L * tries);
+    return served.get();
   }
 
   private List<Integer> withLostLease() {

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** A client with a lease and a watch, which leaves every decision to the policy. */
+/** A client with a lease and a watch, or an idle one, which leaves every decision to the policy. */
 final class SimulatedClient implements FailoverPolicy.Preference<SimulatedMember> {
   private static final Timeouts OF_DRIVER =
       new Timeouts(5 * SECOND, 2 * SECOND, 2 * SECOND, 50 * MILLI, new Backoff(50 * MILLI, SECOND));
@@ -24,11 +24,13 @@ final class SimulatedClient implements FailoverPolicy.Preference<SimulatedMember
       new Timeouts(
           2 * SECOND, 2 * SECOND, 2 * SECOND, 3 * SECOND, new Backoff(SECOND, 10 * SECOND));
   private static final long REBALANCE_NANOS = 300 * SECOND;
+  private static final long IDLE_NANOS = 30 * SECOND;
 
   /** A connection, and the attempts on it. */
   private static final class Link {
     final List<Attempt> attempts = new ArrayList<>();
     boolean ready;
+    long usedNanos;
   }
 
   private record Attempt(Runnable served, Runnable failed) {}
@@ -58,13 +60,36 @@ final class SimulatedClient implements FailoverPolicy.Preference<SimulatedMember
       member.onDeath.add(() -> broken(member));
     }
     policy.members(weights, simulation.now());
+    rebalanceLater();
+  }
+
+  private SimulatedClient withLeaseAndWatch() {
     policy.addExpiringLeases(schedule.hasGracePeriod() ? 0 : 1);
     untilServed(
         member -> {
           watch();
           renewed(simulation.now());
         });
-    rebalanceLater();
+    return this;
+  }
+
+  /** Returns a client that sends only what {@link #request} asks for, as for a scheduled job. */
+  static SimulatedClient idle(Simulation simulation, List<SimulatedMember> members) {
+    return new SimulatedClient(
+        simulation, members, Balancing.STICKY, new RenewalSchedule(OF_DRIVER, 0, false, false));
+  }
+
+  /** Sends a read, and repeats it after each timeout until {@code tries} are used up. */
+  void request(int tries, Runnable served) {
+    long timeout = policy.timeouts().requestNanos();
+    if (tries > 0) {
+      call(
+          CallKind.REPEATABLE,
+          timeout,
+          simulation.now() + timeout,
+          member -> served.run(),
+          () -> request(tries - 1, served));
+    }
   }
 
   static SimulatedClient instance(Simulation simulation, List<SimulatedMember> members) {
@@ -72,13 +97,13 @@ final class SimulatedClient implements FailoverPolicy.Preference<SimulatedMember
         simulation,
         members,
         Balancing.STICKY,
-        new RenewalSchedule(OF_INSTANCE, 15 * SECOND, true, true));
+        new RenewalSchedule(OF_INSTANCE, 15 * SECOND, true, true)).withLeaseAndWatch();
   }
 
   static SimulatedClient lockHolder(
       Simulation simulation, List<SimulatedMember> members, Balancing balancing, long ttlNanos) {
     return new SimulatedClient(
-        simulation, members, balancing, new RenewalSchedule(OF_DRIVER, ttlNanos, false, false));
+        simulation, members, balancing, new RenewalSchedule(OF_DRIVER, ttlNanos, false, false)).withLeaseAndWatch();
   }
 
   @Override
@@ -230,7 +255,21 @@ final class SimulatedClient implements FailoverPolicy.Preference<SimulatedMember
         () -> {
           if (link.attempts.remove(attempt)) {
             report(member, MemberEvent.SERVED);
+            closeOnceIdle(member, link);
             attempt.served().run();
+          }
+        });
+  }
+
+  private void closeOnceIdle(SimulatedMember member, Link link) {
+    long used = simulation.now();
+    link.usedNanos = used;
+    simulation.after(
+        IDLE_NANOS,
+        () -> {
+          boolean idle = link.usedNanos == used && link.attempts.isEmpty() && expiry.isEmpty();
+          if (idle && links.remove(member, link)) {
+            report(member, MemberEvent.DISCONNECTED);
           }
         });
   }
