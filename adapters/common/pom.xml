@@ -25,6 +25,12 @@
       <artifactId>holdfast-driver</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- Used where the application has it. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

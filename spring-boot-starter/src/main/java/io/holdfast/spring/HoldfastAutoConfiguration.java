@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.spring.internal.boot.LateShutdown;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.coordination.Coordination;
 import io.holdfast.driver.discovery.Services;
@@ -32,40 +33,35 @@ import org.springframework.context.annotation.Lazy;
 public final class HoldfastAutoConfiguration {
   HoldfastAutoConfiguration() {}
 
+  @Bean
+  static LateShutdown holdfastLateShutdown() {
+    return new LateShutdown();
+  }
+
   /**
    * Separate from the connection of the watch, which has short timeouts and one callback thread.
    */
-  @Bean
+  @Bean(destroyMethod = "")
   @Lazy
   @ConditionalOnMissingBean
-  Connection holdfastConnection(SpringStore store) {
+  Connection holdfastConnection(SpringStore store, LateShutdown shutdown) {
     Connection connection = store.sharedSettings().connect();
     OpenRecipes.of(connection).closeWithConnection();
+    shutdown.add(connection::close);
     return connection;
   }
 
-  /** Not the bean above, which the application may replace with a connection to another store. */
-  record CoordinationConnection(Connection connection) implements AutoCloseable {
-    @Override
-    public void close() {
-      connection.close();
-    }
-  }
-
-  @Bean
-  @Lazy
-  CoordinationConnection holdfastCoordinationConnection(SpringStore store) {
-    return new CoordinationConnection(store.sharedSettings().connectToOneMember());
-  }
-
-  @Bean
+  /** Does not use the bean above, which the application may replace with another store's. */
+  @Bean(destroyMethod = "")
   @Lazy
   @ConditionalOnMissingBean
-  Coordination holdfastCoordination(SpringStore store, CoordinationConnection own) {
+  Coordination holdfastCoordination(SpringStore store, LateShutdown shutdown) {
     SharedSettings settings = store.sharedSettings();
-    Coordination coordination =
-        Coordination.of(
-            own.connection(), settings.root(), settings.application(), settings.checkedProfile());
+    String profile = settings.checkedProfile();
+    Connection own = settings.connectToOneMember();
+    shutdown.add(own::close);
+    Coordination coordination = Coordination.of(own, settings.root(), settings.application(), profile);
+    shutdown.add(coordination::close);
     return settings.readOnly() ? coordination.asReadOnly() : coordination;
   }
 

@@ -1,5 +1,20 @@
 package io.holdfast.scheduler;
 
+import static jakarta.enterprise.event.Reception.IF_EXISTS;
+import io.holdfast.adapters.internal.JobClaims.Claim;
+import io.holdfast.adapters.internal.SkippedRuns;
+import io.holdfast.adapters.internal.SkippedRuns.Reason;
+import io.holdfast.scheduler.internal.framework.IntervalTriggers;
+import io.quarkus.scheduler.FailedExecution;
+import io.quarkus.scheduler.SkippedExecution;
+import io.quarkus.scheduler.SuccessfulExecution;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Shutdown;
+import jakarta.interceptor.Interceptor;
+import java.lang.System.Logger.Level;
+import java.util.Collections;
+import java.util.List;
 import io.holdfast.adapters.internal.JobClaims;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
@@ -25,73 +40,183 @@ import java.util.function.Predicate;
  * Thread-safe.
  *
  * <p>Use it as {@code skipExecutionIf = RunsElsewhere.class}. It blocks while it asks the store,
- * and skips the execution if that fails. Different executions may overlap.
+ * and skips the execution if that fails, which it logs and counts. Different executions may overlap.
  */
 @Singleton
 public final class RunsElsewhere implements Scheduled.SkipPredicate {
   private static final System.Logger LOG = System.getLogger(RunsElsewhere.class.getName());
   private static final Duration RESOLUTION = Duration.ofSeconds(1);
 
-  private final Optional<JobClaims> claims;
+  private static final Duration RETRY = Duration.ofMinutes(1);
+  private static final Duration SHUTDOWN_WAIT = Duration.ofSeconds(10);
+  private static final SkippedRuns SKIPPED =
+      new SkippedRuns(text -> LOG.log(Level.INFO, text), text -> LOG.log(Level.WARNING, text));
+
+  /** Asks the store, or reports why there is none to ask. */
+  private final Predicate<ScheduledExecution> claim;
+
+  private final ActiveExecutions active = new ActiveExecutions();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
   @Inject
   RunsElsewhere(Instance<Coordination> coordination) {
-    claims = find(coordination).map(own -> new JobClaims(own.connection(), own.prefix() + "jobs/"));
+    claim = claimWith(coordination);
   }
 
-  private static Optional<Coordination> find(Instance<Coordination> coordination) {
-    String reason = "holdfast.config.in-dev-mode is read-only";
+  private Predicate<ScheduledExecution> claimWith(Instance<Coordination> coordination) {
     try {
-      if (!coordination.get().isReadOnly()) {
-        return Optional.of(coordination.get());
+      Coordination own = coordination.get();
+      if (own.isReadOnly()) {
+        String cause = "holdfast.config.in-dev-mode is read-only";
+        LOG.log(Level.WARNING, "jobs with RunsElsewhere are skipped: " + cause);
+        return never(Reason.READ_ONLY, cause);
       }
+      JobClaims claims = new JobClaims(own.connection(), own.prefix() + "jobs/");
+      return execution -> claim(claims, execution);
     } catch (CreationException failed) {
       if (!(failed.getCause() instanceof InvalidUrlException noStore)) {
         throw failed;
       }
-      reason = noStore.getMessage();
+      LOG.log(Level.WARNING, "jobs with RunsElsewhere are skipped: " + noStore.getMessage());
+      return never(Reason.NO_STORE, "no store is in use");
     }
-    LOG.log(System.Logger.Level.WARNING, "jobs with RunsElsewhere are skipped: " + reason);
-    return Optional.empty();
+  }
+
+  private static Predicate<ScheduledExecution> never(Reason reason, String cause) {
+    return execution -> {
+      SKIPPED.report(execution.getTrigger().getId(), reason, cause);
+      return false;
+    };
   }
 
   @Override
   public boolean test(ScheduledExecution execution) {
     String job = execution.getTrigger().getId();
-    if (Thread.currentThread().getName().startsWith("vert.x-eventloop") && warned.add(job)) {
-      LOG.log(
-          System.Logger.Level.WARNING,
+    if (Thread.currentThread().getName().startsWith("vert.x-eventloop")) {
+      warnOnce(
           "the job "
               + job
               + " blocks an event loop while it waits for the store; make it a void method without @NonBlocking");
     }
-    Instant tick = execution.getScheduledFireTime().truncatedTo(ChronoUnit.SECONDS);
-    Instant next = Objects.requireNonNullElse(execution.getTrigger().getNextFireTime(), tick);
-    Duration period = period(execution.getTrigger(), tick, next);
-    // The second condition lets a shortened interval take effect before the old one has passed.
-    Predicate<JobClaims.Claim> isOver =
-        last -> !last.until().isAfter(tick) || !last.from().plus(period).isAfter(tick);
-    try {
-      return claims.flatMap(all -> all.claim(job, tick, tick.plus(period), next, isOver)).isEmpty();
-    } catch (HoldfastException failure) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "skipped the job " + job + " at " + tick + ": " + failure.getMessage());
+    if (!active.begin(execution)) {
+      SKIPPED.report(job, Reason.SHUTDOWN, "this instance is stopping");
       return true;
     }
+    boolean claimed = false;
+    try {
+      claimed = claim.test(execution);
+    } catch (RuntimeException failure) {
+      // The scheduler would discard the exception without logging it.
+      SKIPPED.report(job, Reason.ERROR, failure.toString());
+    }
+    if (!claimed) {
+      active.end(execution);
+    }
+    return !claimed;
+  }
+
+  private boolean claim(JobClaims claims, ScheduledExecution execution) {
+    Trigger trigger = execution.getTrigger();
+    String job = trigger.getId();
+    Instant tick = execution.getScheduledFireTime().truncatedTo(ChronoUnit.SECONDS);
+    Instant next = Objects.requireNonNullElse(trigger.getNextFireTime(), tick);
+    Duration period = period(trigger, tick, next);
+    Claim wanted = Claim.of(tick, tick.plus(period));
+    try {
+      Claim stored = claims.claim(job, wanted, next, last -> !due(last, period).isAfter(tick));
+      if (stored.equals(wanted)) {
+        return true;
+      }
+      claims.reportIfInFuture(job, stored, SKIPPED);
+      if (!isCron(trigger) && !fireBy(trigger, next, due(stored, period))) {
+        warnOnce(
+            "the job "
+                + job
+                + " can run up to one interval late after a restart, because this scheduler's"
+                + " triggers cannot be moved; use cron instead of every");
+      }
+    } catch (HoldfastException failure) {
+      SKIPPED.report(job, Reason.ERROR, failure.getMessage());
+      // It may have been the check at startup, and the job may be due long before the next one.
+      fireBy(trigger, next, Instant.now().plus(RETRY).truncatedTo(ChronoUnit.SECONDS));
+    }
+    return false;
+  }
+
+  /** A shortened interval takes effect before the old one has passed. */
+  private static Instant due(Claim last, Duration period) {
+    return Collections.min(List.of(last.until(), last.from().plus(period)));
   }
 
   /**
-   * Returns how long a claim lasts. Each instance counts an interval from its own start, so a claim
-   * lasts until the next execution. That is also safe for cron, but would skip a run after the job
-   * is moved to an earlier time; the API does not say which kind a trigger is.
+   * Each instance counts an interval from its own start, so its trigger is moved to the time at
+   * which the job is due. Returns false if that is necessary and not possible.
+   */
+  private static boolean fireBy(Trigger trigger, Instant next, Instant due) {
+    boolean firedAgain = !next.equals(trigger.getNextFireTime());
+    return firedAgain
+        || !due.isBefore(next.truncatedTo(ChronoUnit.SECONDS))
+        || IntervalTriggers.fireAt(trigger, due);
+  }
+
+  /**
+   * Returns how long a claim lasts. For an interval, that is until the next execution. It would also
+   * be safe for cron, but would skip a run after the job is moved to an earlier time.
    */
   private static Duration period(Trigger trigger, Instant tick, Instant next) {
-    if (trigger.getClass().getSimpleName().equals("CronTrigger")
-        || next.isBefore(tick.plus(RESOLUTION))) {
+    if (isCron(trigger)) {
       return RESOLUTION;
     }
-    return Duration.between(tick, next.truncatedTo(ChronoUnit.SECONDS));
+    // The response to an earlier execution may just have moved the next one.
+    Duration interval = IntervalTriggers.interval(trigger).orElse(Duration.ZERO);
+    return Collections.max(List.of(RESOLUTION, interval, Duration.between(tick, next)))
+        .truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** The API does not say which kind a trigger is. */
+  private static boolean isCron(Trigger trigger) {
+    return trigger.getClass().getSimpleName().equals("CronTrigger");
+  }
+
+  private void warnOnce(String message) {
+    if (warned.add(message)) {
+      LOG.log(Level.WARNING, message);
+    }
+  }
+
+  void succeeded(@Observes(notifyObserver = IF_EXISTS) SuccessfulExecution event) {
+    active.end(event.getExecution());
+  }
+
+  void failed(@Observes(notifyObserver = IF_EXISTS) FailedExecution event) {
+    active.end(event.getExecution());
+  }
+
+  /** The scheduler applies {@code concurrentExecution = SKIP} after the claim. */
+  void skipped(@Observes(notifyObserver = IF_EXISTS) SkippedExecution event) {
+    if (active.end(event.getExecution())) {
+      SKIPPED.report(
+          event.getExecution().getTrigger().getId(),
+          Reason.STILL_RUNNING,
+          "its previous execution is still running, and concurrentExecution is SKIP");
+    }
+  }
+
+  /** The scheduler fires until after the beans are destroyed, when a claimed job could not run. */
+  void stopClaiming(
+      @Observes(notifyObserver = IF_EXISTS) @Priority(Interceptor.Priority.PLATFORM_BEFORE) Shutdown event) {
+    active.stop();
+  }
+
+  /** Follows the application's observers, which may tell its jobs to end. */
+  void awaitJobs(
+      @Observes(notifyObserver = IF_EXISTS) @Priority(Interceptor.Priority.LIBRARY_AFTER) Shutdown event) {
+    for (String job : active.awaitEnd(SHUTDOWN_WAIT)) {
+      LOG.log(
+          Level.WARNING,
+          "the application stops while the job "
+              + job
+              + " is still running; no other instance repeats this execution");
+    }
   }
 }

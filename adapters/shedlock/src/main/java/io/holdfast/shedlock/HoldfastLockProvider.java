@@ -1,5 +1,9 @@
 package io.holdfast.shedlock;
 
+import io.holdfast.adapters.internal.SkippedRuns;
+import io.holdfast.driver.shared.internal.OpenRecipes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.holdfast.adapters.internal.JobClaims;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
@@ -23,7 +27,13 @@ import net.javacrumbs.shedlock.support.LockException;
  * background.
  */
 public final class HoldfastLockProvider implements ExtensibleLockProvider {
+  /** ShedLock's own log. At SIGTERM, the JDK's logging stops before the application does. */
+  static final Logger LOG = LoggerFactory.getLogger(HoldfastLockProvider.class);
+
+  static final SkippedRuns SKIPPED = new SkippedRuns(LOG::info, LOG::warn);
+
   private final JobClaims claims;
+  private final HeldClaims held;
 
   /** Creates a provider for the locks of an application and profile. */
   public HoldfastLockProvider(Coordination coordination) {
@@ -36,64 +46,62 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
         new JobClaims(
             Objects.requireNonNull(connection, "connection"),
             Objects.requireNonNull(prefix, "prefix"));
+    held = new HeldClaims(claims, OpenRecipes.of(connection));
   }
 
   @Override
   public Optional<SimpleLock> lock(LockConfiguration lock) {
     // Before any request: an attempt that a failover delays must not repeat a run that has ended.
     Instant now = ClockProvider.now();
-    return change(
-        "acquire",
-        lock,
-        () ->
-            claims.claim(
-                lock.getName(),
-                now,
-                lock.getLockAtMostUntil(),
-                lock.getLockAtLeastUntil(),
-                last -> !last.until().isAfter(now)));
-  }
-
-  private Optional<SimpleLock> change(
-      String verb, LockConfiguration lock, Supplier<Optional<JobClaims.Claim>> write) {
+    String job = lock.getName();
+    JobClaims.Claim wanted = JobClaims.Claim.of(now, lock.getLockAtMostUntil());
     try {
-      return write.get().map(claim -> new HeldLock(lock, claim));
+      JobClaims.Claim stored =
+          claims.claim(
+              job, wanted, lock.getLockAtLeastUntil(), last -> !held.endOf(job, last).isAfter(now));
+      if (stored.equals(wanted)) {
+        return Optional.of(new HeldLock(lock, held.add(job, wanted)));
+      }
+      claims.reportIfInFuture(job, stored, SKIPPED);
+      return Optional.empty();
     } catch (HoldfastException failure) {
-      throw new LockException(
-          "cannot " + verb + " the lock " + lock.getName() + ": " + failure.getMessage(), failure);
+      SKIPPED.report(job, SkippedRuns.Reason.ERROR, failure.getMessage());
+      if (failure.outcomeUnknown()) {
+        // If the claim was stored, it would block the following runs too.
+        held.add(job, wanted).releaseInBackground(now);
+      }
+      throw failed("acquire", job, failure);
     }
   }
 
-  private final class HeldLock extends AbstractSimpleLock {
-    private final JobClaims.Claim claim;
+  private static LockException failed(String verb, String job, HoldfastException failure) {
+    return new LockException(
+        "cannot " + verb + " the lock " + job + ": " + failure.getMessage(), failure);
+  }
 
-    HeldLock(LockConfiguration lock, JobClaims.Claim claim) {
+  private static final class HeldLock extends AbstractSimpleLock {
+    private final HeldClaims.Held claim;
+
+    HeldLock(LockConfiguration lock, HeldClaims.Held claim) {
       super(lock);
       this.claim = claim;
     }
 
     @Override
     protected void doUnlock() {
-      // A job that a shutdown has interrupted must still release its lock.
-      boolean interrupted = Thread.interrupted();
-      try {
-        claims.release(lockConfiguration.getName(), claim, lockConfiguration.getUnlockTime());
-      } finally {
-        if (interrupted) {
-          Thread.currentThread().interrupt();
-        }
-      }
+      claim.release(lockConfiguration.getUnlockTime());
     }
 
     @Override
     protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-      if (!claim.until().isAfter(ClockProvider.now())) {
-        return Optional.empty();
+      try {
+        return claim.until().isAfter(ClockProvider.now())
+                && claim.extend(extended.getLockAtMostUntil())
+            ? Optional.of(new HeldLock(extended, claim))
+            : Optional.empty();
+      } catch (HoldfastException failure) {
+        throw failed("extend", extended.getName(), failure);
       }
-      return change(
-          "extend",
-          extended,
-          () -> claims.moveEnd(extended.getName(), claim, extended.getLockAtMostUntil()));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.holdfast.shedlock;
 
+import io.holdfast.adapters.internal.SkippedRuns.Reason;
 import io.holdfast.driver.coordination.Coordination;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -20,13 +21,15 @@ final class ShedLockAutoConfiguration {
     if (coordination != null && !coordination.isReadOnly()) {
       return new HoldfastLockProvider(coordination);
     }
-    System.getLogger(HoldfastLockProvider.class.getName())
-        .log(
-            System.Logger.Level.WARNING,
-            "methods with @SchedulerLock are skipped: "
-                + (coordination == null
-                    ? "no store is in use; in a test, add @HoldfastTest"
-                    : "holdfast.config.in-dev-mode is read-only"));
-    return lock -> Optional.empty();
+    Reason reason = coordination == null ? Reason.NO_STORE : Reason.READ_ONLY;
+    String cause =
+        coordination == null
+            ? "no store is in use; in a test, add @HoldfastTest"
+            : "holdfast.config.in-dev-mode is read-only";
+    HoldfastLockProvider.LOG.warn("methods with @SchedulerLock are skipped: {}", cause);
+    return lock -> {
+      HoldfastLockProvider.SKIPPED.report(lock.getName(), reason, cause);
+      return Optional.empty();
+    };
   }
 }

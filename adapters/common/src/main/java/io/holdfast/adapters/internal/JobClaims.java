@@ -30,13 +30,17 @@ import java.util.function.Predicate;
 public final class JobClaims {
   private static final int FAILURES_MAX = 3;
   private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
-  private static final System.Logger LOG = System.getLogger(JobClaims.class.getName());
 
   private final Connection connection;
   private final String prefix;
 
   /** The value of a job's key. The token identifies one run. */
   public record Claim(Instant from, Instant until, String token) {
+    /** Creates the claim of a new run. */
+    public static Claim of(Instant from, Instant until) {
+      return new Claim(from, until, UUID.randomUUID().toString());
+    }
+
     private Bytes encode(Optional<String> instance) {
       return Bytes.utf8(
           from
@@ -57,33 +61,32 @@ public final class JobClaims {
    * Claims a job if it has no claim, or one that {@code isOver} accepts.
    *
    * @param retryUntil limits retries, so that frequent jobs do not pile up in an outage
+   * @return the job's claim afterwards, which is {@code wanted} if the caller may run the job
+   * @throws HoldfastException with an unknown outcome if the claim may have been stored
    */
-  public Optional<Claim> claim(
-      String job, Instant from, Instant until, Instant retryUntil, Predicate<Claim> isOver) {
-    Claim wanted = new Claim(from, until, UUID.randomUUID().toString());
-    return write(
-        job,
-        wanted,
-        stored -> {
-          stored.ifPresent(last -> warnIfInFuture(job, last));
-          return stored.map(isOver::test).orElse(true);
-        },
-        retryUntil);
+  public Claim claim(String job, Claim wanted, Instant retryUntil, Predicate<Claim> isOver) {
+    return write(job, wanted, stored -> stored.map(isOver::test).orElse(true), retryUntil)
+        .orElseThrow();
   }
 
-  /** Does not replace the claim, because this instance's clock may be the wrong one. */
-  private void warnIfInFuture(String job, Claim last) {
+  /**
+   * Reports a run that was skipped for this claim, if that is dated in the future. Does not replace
+   * the claim, because this instance's clock may be the wrong one.
+   */
+  public void reportIfInFuture(String job, Claim last, SkippedRuns skipped) {
     if (last.from().isAfter(Instant.now().plus(CLOCK_TOLERANCE))) {
-      LOG.log(
-          System.Logger.Level.WARNING,
-          "the job "
-              + job
-              + " is skipped, because its last run is dated in the future, at "
+      skipped.report(
+          job,
+          SkippedRuns.Reason.CLOCK,
+          "its last run is dated in the future, at "
               + last.from()
               + "; correct the instances' clocks, then delete the key "
-              + prefix
-              + job);
+              + key(job));
     }
+  }
+
+  public String key(String job) {
+    return prefix + job;
   }
 
   /** Moves the end of a claim. Returns empty if another claim has replaced it. */
@@ -93,58 +96,18 @@ public final class JobClaims {
         job,
         wanted,
         stored -> stored.map(Claim::token).equals(Optional.of(held.token())),
-        Instant.MAX);
+        Instant.MAX).filter(wanted::equals);
   }
 
-  /** Ends a claim at {@code end}. In an outage, keeps trying in the background until it expires. */
-  public void release(String job, Claim held, Instant end) {
-    if (!tryRelease(job, held, end, true)) {
-      Thread retries = new Thread(() -> retryRelease(job, held, end), "holdfast-job-release");
-      retries.setDaemon(true);
-      retries.start();
-    }
-  }
-
-  private void retryRelease(String job, Claim held, Instant end) {
-    try {
-      do {
-        TimeUnit.SECONDS.sleep(1);
-      } while (Instant.now().isBefore(held.until()) && !tryRelease(job, held, end, false));
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Returns false if another attempt may succeed. */
-  private boolean tryRelease(String job, Claim held, Instant end, boolean first) {
-    try {
-      moveEnd(job, held, end);
-      return true;
-    } catch (HoldfastException failure) {
-      if (first || !failure.isTransient()) {
-        LOG.log(
-            System.Logger.Level.WARNING,
-            "cannot release the lock "
-                + job
-                + ": "
-                + failure.getMessage()
-                + "; the job is blocked until "
-                + held.until()
-                + (failure.isTransient() ? ", unless a retry succeeds or" : ", unless")
-                + " you delete the key "
-                + prefix
-                + job);
-      }
-      return !failure.isTransient();
-    }
-  }
-
-  /** An unknown outcome is retried at any time, because the claim would otherwise block the job. */
+  /**
+   * Returns the job's claim afterwards. An unknown outcome is retried at any time, because the claim
+   * would otherwise block the job.
+   */
   private Optional<Claim> write(
       String job, Claim wanted, Predicate<Optional<Claim>> mayReplace, Instant retryUntil) {
-    Bytes key = Bytes.utf8(prefix + job);
+    Bytes key = Bytes.utf8(key(job));
     RangeRequest read = RangeRequest.of(KeyRange.single(key)).consistency(Consistency.LINEARIZABLE);
-    boolean mayHold = false;
+    Optional<HoldfastException> unknownOutcome = Optional.empty();
     int failures = 0;
     while (true) {
       try {
@@ -155,7 +118,7 @@ public final class JobClaims {
           return current;
         }
         if (!mayReplace.test(current)) {
-          return Optional.empty();
+          return current;
         }
         Compare unchanged =
             Compare.unchangedSince(key, stored.map(KeyValue::modRevision).orElse(0L));
@@ -167,10 +130,12 @@ public final class JobClaims {
           return Optional.of(wanted);
         }
       } catch (HoldfastException failure) {
-        mayHold |= failure.outcomeUnknown();
-        boolean retry = mayHold || Instant.now().isBefore(retryUntil);
+        if (failure.outcomeUnknown()) {
+          unknownOutcome = Optional.of(failure);
+        }
+        boolean retry = unknownOutcome.isPresent() || Instant.now().isBefore(retryUntil);
         if (!retry || !failure.isTransient() || ++failures == FAILURES_MAX) {
-          throw failure;
+          throw unknownOutcome.orElse(failure);
         }
       }
     }

@@ -1,5 +1,10 @@
 package io.holdfast.guides.spring;
 
+import io.holdfast.driver.coordination.Coordination;
+import io.holdfast.harness.JavaProcess;
+import io.micrometer.core.instrument.Metrics;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -96,16 +101,24 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
   }
 
   private static Instant lockedUntil(String name) {
+    return endOf("locks/" + name);
+  }
+
+  private static Instant endOf(String key) {
     return Instant.parse(
-        store.get("locks/" + name).orElseThrow().value().asUtf8().split(" ", -1)[1]);
+        store.get(key).orElseThrow().value().asUtf8().split(" ", -1)[1]);
   }
 
   /** Returns a provider that runs the fault after each call of a method of its connection. */
   private static LockProvider withFault(String afterMethod, Runnable fault) {
+    return withFault(Set.of(afterMethod), fault);
+  }
+
+  private static LockProvider withFault(Set<String> afterMethods, Runnable fault) {
     InvocationHandler handler =
         (proxy, method, arguments) -> {
           Object result = method.invoke(store, arguments);
-          if (method.getName().equals(afterMethod)) {
+          if (afterMethods.contains(method.getName())) {
             fault.run();
           }
           return result;
@@ -193,6 +206,78 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
     lock.unlock();
     assertTrue(Thread.interrupted());
     assertUnlocked(LOCK_NAME1);
+  }
+
+  @Test
+  void jobsThatEndDuringAShutdownReleaseTheirLocks(@TempDir Path folder) throws Exception {
+    String log;
+    try (JavaProcess application =
+        new JavaProcess(
+            JavaProcess.OWN_JAVA,
+            folder,
+            List.of(
+                "-cp",
+                System.getProperty("java.class.path"),
+                LongJobs.class.getName(),
+                "--spring.application.name=long",
+                "--spring.main.web-application-type=none",
+                "--spring.lifecycle.timeout-per-shutdown-phase=100ms",
+                "--holdfast.config.url=etcd://" + cluster.endpoints(),
+                "--holdfast.config.startup-timeout=2m",
+                "--holdfast.config.driver.requestTimeout=1m"))) {
+      List.of("awaited", "interrupted", "endless").forEach(job -> application.await("running " + job));
+      log = application.stop();
+    }
+    String prefix = Coordination.of(store, "long", "default").prefix() + "shedlock/";
+    assertFalse(endOf(prefix + "awaited").isAfter(Instant.now()), log);
+    assertFalse(endOf(prefix + "interrupted").isAfter(Instant.now()), log);
+    assertTrue(endOf(prefix + "endless").isAfter(Instant.now()), log);
+    assertTrue(
+        log.contains("cannot release the lock endless: the application stops while the job"), log);
+  }
+
+  @Test
+  void runsAreCountedUnlessAnotherInstanceHasClaimedThem() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    Metrics.addRegistry(registry);
+    try {
+      store.put("locks/corrupt", "not a time");
+      store.put("locks/ahead", "2999-01-01T00:00:00Z 2999-01-01T00:00:01Z token");
+      assertThrows(LockException.class, () -> getLockProvider().lock(lockConfig("corrupt")));
+      assertEquals(Optional.empty(), getLockProvider().lock(lockConfig("ahead")));
+      SimpleLock taken = getLockProvider().lock(lockConfig("taken")).orElseThrow();
+      assertEquals(Optional.empty(), getLockProvider().lock(lockConfig("taken")));
+      taken.unlock();
+      assertEquals(
+          List.of("ahead clock 1.0", "corrupt error 1.0"),
+          registry.find("holdfast.jobs.skipped").counters().stream()
+              .filter(one -> one.count() > 0)
+              .map(one -> one.getId().getTag("name") + " " + one.getId().getTag("reason") + " " + one.count())
+              .sorted()
+              .toList());
+    } finally {
+      Metrics.removeRegistry(registry);
+    }
+  }
+
+  @Test
+  void aClaimWithAnUnknownOutcomeDoesNotBlockLaterRuns() {
+    AtomicInteger calls = new AtomicInteger();
+    LockProvider provider =
+        withFault(
+            Set.of("range", "txn"),
+            () -> {
+              int call = calls.incrementAndGet();
+              if (call >= 2 && call <= 4) {
+                throw new HoldfastException(
+                    ErrorState.TIMED_OUT, "lost", "", List.of(), 0, call == 2, null);
+              }
+            });
+    assertThrows(LockException.class, () -> provider.lock(lockConfig("unknown")));
+    Await.until(
+        () -> !lockedUntil("unknown").isAfter(ClockProvider.now()),
+        Duration.ofMinutes(1),
+        () -> "the lock was not released");
   }
 
   @Test

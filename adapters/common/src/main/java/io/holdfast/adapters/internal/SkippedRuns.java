@@ -1,0 +1,66 @@
+package io.holdfast.adapters.internal;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Metrics;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/** Logs and counts the runs that are skipped although no other instance has claimed them. */
+public final class SkippedRuns {
+  /** The values of the metric's tag {@code reason}, in lower case. */
+  public enum Reason {
+    ERROR(false),
+    CLOCK(false),
+    STILL_RUNNING(false),
+    SHUTDOWN(true),
+    NO_STORE(true),
+    READ_ONLY(true);
+
+    private final boolean expected;
+
+    Reason(boolean expected) {
+      this.expected = expected;
+    }
+  }
+
+  private static final boolean HAS_MICROMETER = hasMicrometer();
+
+  private final Consumer<String> info;
+  private final Consumer<String> warning;
+
+  /** Each adapter passes a log that still works while its framework shuts down. */
+  public SkippedRuns(Consumer<String> info, Consumer<String> warning) {
+    this.info = info;
+    this.warning = warning;
+  }
+
+  /** Logs and counts one run. */
+  public void report(String job, Reason reason, String cause) {
+    (reason.expected ? info : warning).accept("skipped the job " + job + ": " + cause);
+    if (HAS_MICROMETER) {
+      Micrometer.count(job, reason.name().toLowerCase(Locale.ROOT));
+    }
+  }
+
+  private static boolean hasMicrometer() {
+    try {
+      Class.forName(
+          "io.micrometer.core.instrument.Metrics", false, SkippedRuns.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException absent) {
+      return false;
+    }
+  }
+
+  /** Is loaded only if the application has the library. */
+  private static final class Micrometer {
+    static void count(String job, String reason) {
+      Counter.builder("holdfast.jobs.skipped")
+          .description("Runs of scheduled jobs that were skipped without another instance's claim")
+          .tag("name", job)
+          .tag("reason", reason)
+          .register(Metrics.globalRegistry)
+          .increment();
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package io.holdfast.scheduler.internal.framework;
+
+import io.quarkus.scheduler.Trigger;
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.Optional;
+
+/**
+ * Reads and moves the triggers of jobs with {@code every}, for which the scheduler has no API. Such
+ * a trigger fires when its interval has passed since the time in its field {@code lastFireTime}.
+ */
+public final class IntervalTriggers {
+  private IntervalTriggers() {}
+
+  /** Returns the interval; empty for cron, and for a scheduler with other triggers. */
+  public static Optional<Duration> interval(Trigger trigger) {
+    try {
+      long millis = field(trigger.getClass(), "interval").getLong(trigger);
+      return Optional.of(Duration.ofMillis(millis));
+    } catch (ReflectiveOperationException otherTrigger) {
+      return Optional.empty();
+    }
+  }
+
+  /** Lets the trigger fire next at this time. Returns false if its class does not allow that. */
+  public static boolean fireAt(Trigger trigger, Instant time) {
+    Optional<Duration> interval = interval(trigger);
+    try {
+      Field last = field(trigger.getClass().getSuperclass(), "lastFireTime");
+      if (interval.isPresent() && last.get(trigger) instanceof ZonedDateTime before) {
+        last.set(trigger, time.minus(interval.get()).atZone(before.getZone()));
+        return true;
+      }
+      return false;
+    } catch (ReflectiveOperationException otherTrigger) {
+      return false;
+    }
+  }
+
+  private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+    Field field = type.getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+}

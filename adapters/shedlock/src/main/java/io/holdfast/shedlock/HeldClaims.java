@@ -1,0 +1,153 @@
+package io.holdfast.shedlock;
+
+import io.holdfast.adapters.internal.JobClaims;
+import io.holdfast.adapters.internal.JobClaims.Claim;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.shared.internal.OpenRecipes;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+
+/** Releases this instance's locks, and keeps a closing connection open for that. Thread-safe. */
+final class HeldClaims {
+  private static final Logger LOG = HoldfastLockProvider.LOG;
+
+  /** Less than a closing connection waits, so that there is time to log the outcome. */
+  private static final long SHUTDOWN_SECONDS = 4;
+
+  private final JobClaims claims;
+  private final OpenRecipes recipes;
+  private final Map<String, Held> latest = new ConcurrentHashMap<>();
+
+  HeldClaims(JobClaims claims, OpenRecipes recipes) {
+    this.claims = claims;
+    this.recipes = recipes;
+  }
+
+  /** Notes a claim that is stored, or may be. */
+  Held add(String job, Claim claim) {
+    Held held = new Held(job, claim);
+    recipes.add(held, held::awaitRelease);
+    Held previous = latest.put(job, held);
+    if (previous != null) {
+      recipes.remove(previous);
+    }
+    return held;
+  }
+
+  /** Returns when a stored claim ends, which is earlier if its release is still being retried. */
+  Instant endOf(String job, Claim stored) {
+    return Optional.ofNullable(latest.get(job))
+        .filter(held -> held.claim.token().equals(stored.token()))
+        .flatMap(held -> held.end)
+        .orElse(stored.until());
+  }
+
+  /** One run's claim. */
+  final class Held {
+    private final String job;
+    private final CountDownLatch finished = new CountDownLatch(1);
+    private volatile Claim claim;
+
+    /** Empty while the job is running. */
+    private volatile Optional<Instant> end = Optional.empty();
+
+    private Held(String job, Claim claim) {
+      this.job = job;
+      this.claim = claim;
+    }
+
+    Instant until() {
+      return claim.until();
+    }
+
+    /** Returns false if another claim has replaced this one. */
+    boolean extend(Instant until) {
+      Optional<Claim> moved = claims.moveEnd(job, claim, until);
+      moved.ifPresentOrElse(longer -> claim = longer, this::finish);
+      return moved.isPresent();
+    }
+
+    /** Ends the claim. In an outage, keeps trying in the background until it expires. */
+    void release(Instant at) {
+      end = Optional.of(at);
+      // A job that a shutdown has interrupted must still release its lock.
+      boolean interrupted = Thread.interrupted();
+      if (tryRelease(true)) {
+        finish();
+      } else {
+        releaseInBackground(at);
+      }
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    void releaseInBackground(Instant at) {
+      end = Optional.of(at);
+      Thread retries = new Thread(this::retryRelease, "holdfast-job-release");
+      retries.setDaemon(true);
+      retries.start();
+    }
+
+    private void retryRelease() {
+      try {
+        do {
+          TimeUnit.SECONDS.sleep(1);
+        } while (Instant.now().isBefore(until()) && !tryRelease(false));
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+      } finally {
+        finish();
+      }
+    }
+
+    /** Returns false if another attempt may succeed. */
+    private boolean tryRelease(boolean first) {
+      try {
+        claims.moveEnd(job, claim, end.orElseThrow());
+        return true;
+      } catch (HoldfastException failure) {
+        if (first || !failure.isTransient()) {
+          warn(failure.getMessage(), failure.isTransient() ? "a retry succeeds or " : "");
+        }
+        return !failure.isTransient();
+      }
+    }
+
+    private void finish() {
+      latest.remove(job, this);
+      recipes.remove(this);
+      finished.countDown();
+    }
+
+    /** A scheduler interrupts its jobs without waiting for them, so they end just about now. */
+    private void awaitRelease() {
+      try {
+        if (Instant.now().isBefore(until()) && !finished.await(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
+          warn(
+              end.isEmpty()
+                  ? "the application stops while the job is still running"
+                  : "the application stops before the store has responded",
+              "");
+        }
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    private void warn(String cause, String alternative) {
+      LOG.warn(
+          "cannot release the lock {}: {}; the job is blocked until {}, unless {}you delete the key {}",
+          job,
+          cause,
+          until(),
+          alternative,
+          claims.key(job));
+    }
+  }
+}

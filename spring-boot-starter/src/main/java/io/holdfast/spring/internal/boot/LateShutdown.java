@@ -1,0 +1,35 @@
+package io.holdfast.spring.internal.boot;
+
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/**
+ * Closes connections after the application's beans are destroyed. A scheduler waits for its jobs
+ * while it is destroyed, and has no declared dependency on the connection that they use.
+ *
+ * <p>Spring destroys beans in the reverse order of their creation, and creates a post-processor
+ * before all ordinary beans.
+ */
+public final class LateShutdown implements BeanFactoryPostProcessor, DisposableBean {
+  private final Deque<Runnable> steps = new ConcurrentLinkedDeque<>();
+
+  /** Adds a step, which runs before those that were added earlier. */
+  public void add(Runnable step) {
+    steps.push(step);
+  }
+
+  @Override
+  public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
+    // Only the time of its creation matters.
+  }
+
+  @Override
+  public void destroy() {
+    for (Runnable step = steps.poll(); step != null; step = steps.poll()) {
+      step.run();
+    }
+  }
+}
