@@ -1,5 +1,6 @@
 package io.holdfast.config;
 
+import java.util.function.Function;
 import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeListener;
 import io.holdfast.config.core.ValueSaver;
@@ -45,6 +46,8 @@ class HoldfastConfigSource
         FollowedStores.Source,
         ChangeListener,
         Supplier<Map<String, String>>,
+        Function<String, Optional<String>>,
+        BiConsumer<String, String>,
         AutoCloseable {
   /** Asked of sources by Payara, which otherwise keeps values for a minute. 0: not at all. */
   private static final String CACHE_DURATION = "mp.config.cache.duration";
@@ -112,6 +115,18 @@ class HoldfastConfigSource
   @Override
   public Map<String, String> get() {
     return shared.map(settings -> settings.shared().toMap()).orElse(Map.of());
+  }
+
+  /** Reads a service list from the local cache, for holdfast-driver-cdi. */
+  @Override
+  public Optional<String> apply(String list) {
+    return store.savedServices.read(list);
+  }
+
+  /** Saves a service list in the local cache, for holdfast-driver-cdi. */
+  @Override
+  public void accept(String list, String text) {
+    store.savedServices.write(list, text);
   }
 
   MicroProfileStore store() {

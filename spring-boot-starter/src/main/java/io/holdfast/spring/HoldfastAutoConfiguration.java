@@ -1,5 +1,6 @@
 package io.holdfast.spring;
 
+import io.holdfast.driver.shared.internal.ServiceCache;
 import io.holdfast.spring.internal.boot.LateShutdown;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.coordination.Coordination;
@@ -60,6 +61,7 @@ public final class HoldfastAutoConfiguration {
     String profile = settings.checkedProfile();
     Connection own = settings.connectToOneMember();
     shutdown.add(own::close);
+    ServiceCache.of(own).use(store.savedServices::read, store.savedServices::write);
     Coordination coordination = Coordination.of(own, settings.root(), settings.application(), profile);
     shutdown.add(coordination::close);
     return settings.readOnly() ? coordination.asReadOnly() : coordination;

@@ -1,5 +1,9 @@
 package io.holdfast.springcloud;
 
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Fallback;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import io.holdfast.adapters.internal.ServiceLists;
 import io.holdfast.driver.coordination.Coordination;
 import java.util.Optional;
@@ -28,6 +32,20 @@ final class DiscoveryAutoConfiguration {
   @Bean
   ServiceLists holdfastServiceLists(ObjectProvider<Coordination> coordination) {
     return new ServiceLists(Optional.ofNullable(coordination.getIfAvailable()));
+  }
+
+  @Bean
+  @ConditionalOnProperty(name = "holdfast.discovery.heartbeat-events", matchIfMissing = true)
+  Heartbeats holdfastHeartbeats(ServiceLists lists, ApplicationEventPublisher publisher) {
+    return new Heartbeats(lists, publisher);
+  }
+
+  /** With {@code auto-registration.fail-fast}, Spring Cloud requires a bean of this type. */
+  @Bean
+  @Fallback
+  @ConditionalOnProperty("holdfast.discovery.register")
+  AutoServiceRegistration holdfastAutoServiceRegistration() {
+    return new AutoServiceRegistration() {};
   }
 
   @Configuration(proxyBeanMethods = false)

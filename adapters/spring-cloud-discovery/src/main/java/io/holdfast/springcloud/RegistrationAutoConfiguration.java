@@ -1,5 +1,11 @@
 package io.holdfast.springcloud;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.util.ClassUtils;
 import io.holdfast.adapters.internal.RegistrationSettings;
 import io.holdfast.adapters.internal.SelfRegistration;
 import io.holdfast.driver.coordination.Coordination;
@@ -20,6 +26,13 @@ import org.springframework.core.env.Environment;
 final class RegistrationAutoConfiguration implements ApplicationListener<ApplicationEvent> {
   private static final System.Logger LOG =
       System.getLogger(RegistrationAutoConfiguration.class.getName());
+
+  /** Each of Spring Cloud's switches disables the registration if it is false. */
+  private static final List<String> SWITCHES =
+      List.of(
+          "spring.cloud.discovery.enabled",
+          "spring.cloud.service-registry.enabled",
+          "spring.cloud.service-registry.auto-registration.enabled");
 
   private final ApplicationContext context;
   private final Optional<RegistrationSettings> settings;
@@ -57,6 +70,12 @@ final class RegistrationAutoConfiguration implements ApplicationListener<Applica
 
   private Optional<SelfRegistration> prepare(RegistrationSettings enabled) {
     Environment environment = context.getEnvironment();
+    for (String name : SWITCHES) {
+      if (!environment.getProperty(name, Boolean.class, true)) {
+        LOG.log(System.Logger.Level.INFO, "this instance is not registered: " + name + " is false");
+        return Optional.empty();
+      }
+    }
     Coordination coordination = context.getBeanProvider(Coordination.class).getIfAvailable();
     int port =
         enabled
@@ -75,9 +94,31 @@ final class RegistrationAutoConfiguration implements ApplicationListener<Applica
         Stream.of("bundle", "key-store", "key-store-type", "certificate")
             .anyMatch(name -> environment.containsProperty("server.ssl." + name));
     boolean secure = environment.getProperty("server.ssl.enabled", Boolean.class, hasCertificate);
+    String host = environment.getProperty("server.address", "");
     return Optional.of(
         new SelfRegistration(
             coordination,
-            enabled.instance(environment.getProperty("server.address", ""), port, secure)));
+            enabled.instance(host, port, secure, metadata(environment)),
+            events(coordination.application())));
+  }
+
+  private static Map<String, String> metadata(Environment environment) {
+    Map<String, String> metadata = new HashMap<>();
+    // Monitoring tools look for the Actuator at this port.
+    String management = environment.getProperty("local.management.port", "");
+    if (!management.isEmpty() && !management.equals(environment.getProperty("local.server.port"))) {
+      metadata.put("management.port", management);
+    }
+    Binder.get(environment)
+        .bind(RegistrationSettings.METADATA, Bindable.mapOf(String.class, String.class))
+        .ifBound(metadata::putAll);
+    return metadata;
+  }
+
+  private SelfRegistration.Events events(String service) {
+    String needed = "org.springframework.cloud.client.serviceregistry.Registration";
+    return ClassUtils.isPresent(needed, getClass().getClassLoader())
+        ? new RegistrationEvents(context, service)
+        : new SelfRegistration.Events() {};
   }
 }

@@ -1,5 +1,7 @@
 package io.holdfast.stork;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.holdfast.adapters.internal.RegistrationSettings;
 import io.holdfast.adapters.internal.SelfRegistration;
 import io.holdfast.driver.coordination.Coordination;
@@ -65,7 +67,7 @@ final class QuarkusRegistration {
         server.getPort() > 0 ? server.getPort() : config.getValue(portProperty, Integer.class);
     SelfRegistration own =
         new SelfRegistration(
-            coordination.get(), settings.orElseThrow().instance(server.getHost(), port, secure));
+            coordination.get(), settings.orElseThrow().instance(server.getHost(), port, secure, metadata()), new SelfRegistration.Events() {});
     registration = Optional.of(own);
     if (hasHealth()) {
       Thread thread = new Thread(() -> followReadiness(own), "holdfast-registration");
@@ -74,6 +76,17 @@ final class QuarkusRegistration {
     } else {
       own.setReady(true);
     }
+  }
+
+  private Map<String, String> metadata() {
+    String start = RegistrationSettings.METADATA + ".";
+    Map<String, String> metadata = new HashMap<>();
+    for (String name : config.getPropertyNames()) {
+      if (name.startsWith(start)) {
+        metadata.put(name.substring(start.length()).replace("\"", ""), property(name).orElse(""));
+      }
+    }
+    return metadata;
   }
 
   private boolean requiresHttps() {

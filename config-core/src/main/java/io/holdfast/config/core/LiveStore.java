@@ -1,5 +1,6 @@
 package io.holdfast.config.core;
 
+import java.nio.file.Path;
 import static io.holdfast.config.core.StatusTracker.isTimeout;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
@@ -67,6 +68,7 @@ public abstract class LiveStore implements AutoCloseable {
   private volatile ConfigSnapshot snapshot = ConfigSnapshot.EMPTY;
   private volatile Optional<Throwable> lastFailure = Optional.empty();
   private final Optional<ValueSaver> saver;
+  public final SavedServices savedServices;
   private final Optional<InstanceReport> report;
   private final Optional<SchemaPublisher> publisher;
 
@@ -113,7 +115,9 @@ public abstract class LiveStore implements AutoCloseable {
                         () -> given().filter(values -> wrongStore.isEmpty()),
                         () -> hold.between(snapshot)));
     this.publisher = settings.schema().map(target -> new SchemaPublisher(connection, target));
-    this.saver = LocalCache.open(settings, seal, connection).map(ValueSaver::new);
+    Optional<Path> cache = LocalCache.file(settings);
+    this.saver = LocalCache.open(cache, settings, seal, connection).map(ValueSaver::new);
+    this.savedServices = new SavedServices(cache, seal);
   }
 
   /**

@@ -32,13 +32,16 @@ final class LocalCache {
 
   private LocalCache() {}
 
+  /** Returns the file for the values, if there is a cache. */
+  static Optional<Path> file(SourceSettings settings) {
+    return settings.localCache()
+        ? createDirectory(settings).map(own -> own.resolve("values"))
+        : settings.savedValues();
+  }
+
   /** Returns the cache, if there is one, and gives the connection the members of the last run. */
   static Optional<SavedValues> open(
-      SourceSettings settings, SavedValuesEnvelope seal, Connection connection) {
-    Optional<Path> file =
-        settings.localCache()
-            ? createDirectory(settings).map(own -> own.resolve("values"))
-            : settings.savedValues();
+      Optional<Path> file, SourceSettings settings, SavedValuesEnvelope seal, Connection connection) {
     file.ifPresent(
         values ->
             rememberMembers(

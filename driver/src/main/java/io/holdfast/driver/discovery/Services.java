@@ -1,5 +1,13 @@
 package io.holdfast.driver.discovery;
 
+import io.holdfast.driver.Watch;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchEvent;
+import io.holdfast.driver.WatchListener;
+import io.holdfast.driver.WatchResync;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
@@ -78,17 +86,66 @@ public final class Services {
     String start = root + "/";
     try (Stream<KeyValue> all =
         connection.stream(RangeRequest.of(KeyRange.prefix(start)).keysOnly())) {
-      return all.map(found -> found.key().asUtf8().substring(start.length()))
-          .filter(rest -> rest.indexOf('/') > 0)
-          .map(rest -> rest.substring(0, rest.indexOf('/')))
-          .filter(BROKEN_ESCAPE.asPredicate().negate())
-          .map(name -> URLDecoder.decode(name, StandardCharsets.UTF_8))
-          .distinct()
-          .sorted()
-          .toList();
+      return namesIn(all.map(KeyValue::key));
     } catch (HoldfastException failed) {
       throw Failures.naming(start, failed);
     }
+  }
+
+  private List<String> namesIn(Stream<Bytes> keys) {
+    return keys.map(key -> key.asUtf8().substring(root.length() + 1))
+        .filter(rest -> rest.indexOf('/') > 0)
+        .map(rest -> rest.substring(0, rest.indexOf('/')))
+        .distinct()
+        .filter(BROKEN_ESCAPE.asPredicate().negate())
+        .map(name -> URLDecoder.decode(name, StandardCharsets.UTF_8))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Calls the listener with the {@link #names}, initially and whenever they change, until the watch
+   * is closed. Returns immediately, and keeps trying if the store is unreachable or denies access.
+   *
+   * @param listener runs on a callback thread
+   */
+  public Watch watchNames(Consumer<List<String>> listener) {
+    Objects.requireNonNull(listener, "listener");
+    return RetryingWatch.open(
+        connection,
+        WatchRequest.of(KeyRange.prefix(root + "/")).listingFirst(),
+        new WatchListener() {
+          private final Set<Bytes> keys = new HashSet<>();
+          private Optional<List<String>> last = Optional.empty();
+
+          @Override
+          public void onEvents(WatchBatch batch) {
+            for (WatchEvent event : batch.events()) {
+              if (event.type() == WatchEvent.Type.DELETE) {
+                keys.remove(event.keyValue().key());
+              } else {
+                keys.add(event.keyValue().key());
+              }
+            }
+            report();
+          }
+
+          @Override
+          public void onResync(WatchResync resync) {
+            keys.clear();
+            resync.keyValues().forEach(stored -> keys.add(stored.key()));
+            report();
+          }
+
+          private void report() {
+            Optional<List<String>> names = Optional.of(namesIn(keys.stream()));
+            if (!names.equals(last)) {
+              last = names;
+              names.ifPresent(listener);
+            }
+          }
+        });
   }
 
   /** Registers an instance, and logs when it is not listed. */

@@ -1,5 +1,6 @@
 package io.holdfast.driver.internal;
 
+import io.holdfast.driver.shared.internal.ServiceCache;
 import io.holdfast.driver.AsyncConnection;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
@@ -61,6 +62,7 @@ public final class StoreConnection implements Connection {
   private final BlockingCalls waiting;
   private final Set<ManagedWatch> watches = ConcurrentHashMap.newKeySet();
   private final Set<ManagedLease> leases = ConcurrentHashMap.newKeySet();
+  private final ServiceCache serviceCache = new ServiceCache();
   private final OpenRecipes recipes = new OpenRecipes();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final CountDownLatch released = new CountDownLatch(1);
@@ -207,6 +209,9 @@ public final class StoreConnection implements Connection {
   public <T> T unwrap(Class<T> type) {
     if (type == OpenRecipes.class) {
       return type.cast(recipes);
+    }
+    if (type == ServiceCache.class) {
+      return type.cast(serviceCache);
     }
     if (type == KnownMembers.class) {
       return type.cast((KnownMembers) endpoints::resume);

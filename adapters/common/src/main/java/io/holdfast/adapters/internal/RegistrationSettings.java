@@ -1,5 +1,6 @@
 package io.holdfast.adapters.internal;
 
+import java.util.HashMap;
 import io.holdfast.driver.discovery.ServiceInstance;
 import io.holdfast.driver.shared.internal.GoDuration;
 import java.io.IOException;
@@ -19,6 +20,10 @@ import java.util.function.Function;
 public record RegistrationSettings(
     Optional<String> address, Optional<Integer> port, Duration shutdownDelay) {
   private static final String PREFIX = "holdfast.discovery.";
+
+  /** What the names of the properties with an instance's metadata start with, without the dot. */
+  public static final String METADATA = PREFIX + "metadata";
+
   private static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
   private static final int PORT_MAX = 65535;
 
@@ -71,14 +76,14 @@ public record RegistrationSettings(
   }
 
   /** Describes the instance whose HTTP server listens on this host and port. */
-  public ServiceInstance instance(String boundHost, int boundPort, boolean secure) {
+  public ServiceInstance instance(String boundHost, int boundPort, boolean secure, Map<String, String> metadata) {
     String host = address.orElseGet(() -> reachableAddress(boundHost));
     int advertised = port.orElse(boundPort);
-    return new ServiceInstance(
-        host + "-" + advertised,
-        host,
-        advertised,
-        secure ? Map.of(ServiceLists.SECURE, "true") : Map.of());
+    Map<String, String> all = new HashMap<>(metadata);
+    if (secure) {
+      all.putIfAbsent(ServiceLists.SECURE, "true");
+    }
+    return new ServiceInstance(host + "-" + advertised, host, advertised, all);
   }
 
   private static String reachableAddress(String boundHost) {

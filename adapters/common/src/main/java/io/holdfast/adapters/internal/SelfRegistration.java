@@ -13,11 +13,24 @@ public final class SelfRegistration {
 
   private final Coordination coordination;
   private final ServiceInstance instance;
+  private final Events events;
   private Optional<Registration> registration = Optional.empty();
   private Optional<Long> leftNanos = Optional.empty();
   private boolean stopped;
 
-  public SelfRegistration(Coordination coordination, ServiceInstance instance) {
+  /** What a framework does around each registration. */
+  public interface Events {
+    /** Returns the instance to register, which may have other metadata. */
+    default ServiceInstance beforeRegistration(ServiceInstance instance) {
+      return instance;
+    }
+
+    /** Is called on a separate thread, once the store has listed the instance. */
+    default void registered(ServiceInstance instance) {}
+  }
+
+  public SelfRegistration(Coordination coordination, ServiceInstance instance, Events events) {
+    this.events = events;
     this.coordination = coordination;
     this.instance = instance;
     if (coordination.isReadOnly()) {
@@ -43,11 +56,27 @@ public final class SelfRegistration {
             + " as an instance of "
             + service);
     if (ready) {
-      registration = Optional.of(coordination.services().register(service, instance));
+      Registration started =
+          coordination.services().register(service, events.beforeRegistration(instance));
+      registration = Optional.of(started);
+      Thread waiting = new Thread(() -> reportOnceListed(started), "holdfast-registered");
+      waiting.setDaemon(true);
+      waiting.start();
     } else {
       registration.orElseThrow().close();
       registration = Optional.empty();
       leftNanos = Optional.of(System.nanoTime());
+    }
+  }
+
+  private void reportOnceListed(Registration started) {
+    try {
+      // Closing the registration ends the wait.
+      if (started.awaitListed(Duration.ofDays(365))) {
+        events.registered(started.instance());
+      }
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 

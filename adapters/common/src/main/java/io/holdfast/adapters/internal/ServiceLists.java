@@ -1,31 +1,34 @@
 package io.holdfast.adapters.internal;
 
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.Watch;
 import io.holdfast.driver.coordination.Coordination;
 import io.holdfast.driver.discovery.ServiceInstance;
-import io.holdfast.driver.discovery.ServiceList;
-import io.holdfast.driver.discovery.Services;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
- * One watched list for each service that is looked up. Their Coordination closes them. Thread-safe.
+ * One watched list for each service that is looked up, and one of the services' names. Their
+ * Coordination closes the former. Thread-safe.
  */
-public final class ServiceLists {
+public final class ServiceLists implements AutoCloseable {
   static final String SECURE = "secure";
-  private static final long FIRST_LISTING_SECONDS = 10;
 
-  private final Optional<Services> services;
-  private final Map<String, CompletableFuture<ServiceList>> lists = new ConcurrentHashMap<>();
-  private volatile Optional<List<String>> lastNames = Optional.empty();
+  private final Optional<Coordination> coordination;
+  private final Map<String, KnownList<ServiceInstance>> lists = new ConcurrentHashMap<>();
+  private Optional<WatchedNames> names = Optional.empty();
+  private volatile Runnable onChange = () -> {};
+
+  private record WatchedNames(KnownList<String> list, Watch watch) {}
 
   /** Without a store, there are no services. */
   public ServiceLists(Optional<Coordination> coordination) {
-    services = coordination.map(Coordination::services);
+    this.coordination = coordination;
   }
 
   /** Returns whether an instance expects HTTPS. */
@@ -34,40 +37,75 @@ public final class ServiceLists {
   }
 
   /**
-   * Reads the names of all services. In an outage, returns the last ones, as health checks call
-   * this.
+   * Watches the names, and calls the listener after each change of them or of a watched service.
+   *
+   * @param listener must not block
+   */
+  public void onChange(Runnable listener) {
+    onChange = listener;
+    coordination.ifPresent(this::watchNames);
+  }
+
+  /**
+   * Returns the last known names of all services. Blocks while they are loaded for the first time.
+   *
+   * @throws HoldfastException if they are not known yet
    */
   public List<String> names() {
-    try {
-      lastNames = services.map(Services::names);
-    } catch (HoldfastException failure) {
-      if (!failure.isTransient() || lastNames.isEmpty()) {
-        throw failure;
-      }
+    if (coordination.isEmpty()) {
+      return List.of();
     }
-    return lastNames.orElse(List.of());
+    return watchNames(coordination.get())
+        .content()
+        .join()
+        .orElseThrow(
+            () ->
+                new HoldfastException(
+                    ErrorState.CONNECTION_FAILED,
+                    "the names of the services are not loaded, because the store is unreachable or"
+                        + " denies access; check its members and the application's permissions"));
   }
 
   /** Starts to watch a service, unless it is already watched. */
   public void watch(String service) {
-    if (services.isPresent()) {
+    if (coordination.isPresent()) {
       lists.computeIfAbsent(service, this::open);
     }
   }
 
   /** Returns the last known instances. The result is complete, except while a new list loads. */
   public CompletableFuture<List<ServiceInstance>> instances(String service) {
-    return services.isEmpty()
+    return coordination.isEmpty()
         ? CompletableFuture.completedFuture(List.of())
-        : lists.computeIfAbsent(service, this::open).thenApply(ServiceList::instances);
+        : lists.computeIfAbsent(service, this::open).content().thenApply(known -> known.orElse(List.of()));
   }
 
-  private CompletableFuture<ServiceList> open(String service) {
-    CompletableFuture<Boolean> loaded = new CompletableFuture<>();
-    ServiceList list = services.orElseThrow().list(service, instances -> loaded.complete(true));
-    // Asynchronously, so that no caller continues on the driver's callback thread.
-    return loaded
-        .completeOnTimeout(false, FIRST_LISTING_SECONDS, TimeUnit.SECONDS)
-        .thenApplyAsync(unused -> list);
+  private KnownList<ServiceInstance> open(String service) {
+    Coordination own = coordination.orElseThrow();
+    KnownList<ServiceInstance> list =
+        KnownList.await(own.connection(), own.prefix(), "instances of " + service, ListFormat.INSTANCES);
+    own.services().list(service, updating(list)::accept);
+    return list;
+  }
+
+  private synchronized KnownList<String> watchNames(Coordination own) {
+    if (names.isEmpty()) {
+      KnownList<String> list =
+          KnownList.await(own.connection(), own.prefix(), "names of the services", ListFormat.NAMES);
+      names = Optional.of(new WatchedNames(list, own.services().watchNames(updating(list))));
+    }
+    return names.orElseThrow().list();
+  }
+
+  private <T> Consumer<List<T>> updating(KnownList<T> list) {
+    return listed -> {
+      list.update(listed);
+      onChange.run();
+    };
+  }
+
+  @Override
+  public synchronized void close() {
+    names.ifPresent(watched -> watched.watch().close());
   }
 }

@@ -47,16 +47,16 @@ class RegistrationSettingsTest {
 
   @Test
   void settingsOverrideWhatTheServerListensOn() {
-    assertEquals("fd00::7", with("address", "fd00::7").instance("10.0.0.7", 80, false).address());
+    assertEquals("fd00::7", with("address", "fd00::7").instance("10.0.0.7", 80, false, Map.of()).address());
     assertEquals(
         new ServiceInstance("10.0.0.7-443", "10.0.0.7", 443, Map.of("secure", "true")),
-        with("port", "443").instance("10.0.0.7", 8443, true));
+        with("port", "443").instance("10.0.0.7", 8443, true, Map.of()));
     assertEquals(Duration.ZERO, with("shutdown-delay", "0s").shutdownDelay());
   }
 
   @ParameterizedTest
   @CsvSource({"0.0.0.0", "::", "[::]", "''"})
   void aWildcardIsNotRegistered(String wildcard) {
-    assertNotEquals(wildcard, with("address", "").instance(wildcard, 80, false).address());
+    assertNotEquals(wildcard, with("address", "").instance(wildcard, 80, false, Map.of()).address());
   }
 }

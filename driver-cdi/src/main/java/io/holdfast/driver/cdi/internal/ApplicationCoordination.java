@@ -34,6 +34,7 @@ public class ApplicationCoordination {
       Coordination coordination =
           Coordination.of(
               settings.connectToOneMember(), settings.root(), settings.application(), profile);
+      connections.settings("").shareCacheWith(coordination.connection());
       opened = Optional.of(settings.readOnly() ? coordination.asReadOnly() : coordination);
     }
     return opened.orElseThrow();

@@ -1,5 +1,8 @@
 package io.holdfast.driver.cdi.internal;
 
+import io.holdfast.driver.shared.internal.ServiceCache;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Driver;
 import io.holdfast.driver.DriverProperty;
@@ -87,12 +90,26 @@ record ConnectionSettings(Config config, String name) {
 
   /** The settings of the ConfigSource, if the application has it and it is on. */
   Optional<SharedSettings> shared() {
+    return mainSource().map(source -> SharedSettings.fromMap((Map<?, ?>) source.get()));
+  }
+
+  /** Lets the connection's service lists use the local cache, if the ConfigSource offers it. */
+  @SuppressWarnings("unchecked") // The two jars share only the JDK's types.
+  void shareCacheWith(Connection connection) {
+    Object source = mainSource().orElse(null);
+    if (source instanceof Function<?, ?> reader && source instanceof BiConsumer<?, ?> writer) {
+      ServiceCache.of(connection)
+          .use((Function<String, Optional<String>>) reader, (BiConsumer<String, String>) writer);
+    }
+  }
+
+  private Optional<Supplier<?>> mainSource() {
     for (ConfigSource source : config.getConfigSources()) {
       if (source instanceof Supplier<?> supplier
           && source.getName().startsWith("holdfast[")
           && supplier.get() instanceof Map<?, ?> settings
           && !settings.isEmpty()) {
-        return Optional.of(SharedSettings.fromMap(settings));
+        return Optional.of(supplier);
       }
     }
     return Optional.empty();

@@ -1,5 +1,8 @@
 package io.holdfast.guides.quarkus;
 
+import io.quarkus.runtime.ShutdownEvent;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import io.holdfast.scheduler.RunsElsewhere;
 import io.quarkus.logging.Log;
 import io.quarkus.scheduler.Scheduled;
@@ -10,6 +13,8 @@ import jakarta.enterprise.event.Observes;
 
 @ApplicationScoped
 class Jobs {
+  private final CountDownLatch stopping = new CountDownLatch(1);
+
   @Scheduled(identity = "invoices", cron = "0 0 3 * * ?", skipExecutionIf = RunsElsewhere.class)
   void send() {
     Log.info("sending invoices");
@@ -17,10 +22,27 @@ class Jobs {
 
   @Scheduled(identity = "cron", cron = "0/2 * * * * ?", skipExecutionIf = RunsElsewhere.class)
   @Scheduled(identity = "every", every = "2s", skipExecutionIf = RunsElsewhere.class)
+  @Scheduled(identity = "daily", every = "24h", skipExecutionIf = RunsElsewhere.class)
   void tick(ScheduledExecution execution) {
     Log.infof(
         "ran %s at %d.",
         execution.getTrigger().getId(), execution.getScheduledFireTime().getEpochSecond());
+  }
+
+  /** Its first execution ends two seconds after the shutdown has begun. */
+  @Scheduled(
+      identity = "slow",
+      every = "${slow.every:off}",
+      concurrentExecution = Scheduled.ConcurrentExecution.SKIP,
+      skipExecutionIf = RunsElsewhere.class)
+  void slow() throws InterruptedException {
+    stopping.await();
+    TimeUnit.SECONDS.sleep(2);
+    Log.info("the slow job has ended");
+  }
+
+  void stop(@Observes ShutdownEvent event) {
+    stopping.countDown();
   }
 
   void skipped(@Observes SkippedExecution event) {

@@ -1,5 +1,7 @@
 package io.holdfast.guides.quarkus;
 
+import io.holdfast.driver.KeyValue;
+import java.time.temporal.ChronoUnit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,7 +46,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The guides for jobs, discovery, flags and gRPC, on two instances. The last step stops an instance
+ * The guides for jobs, discovery, flags and gRPC, on two instances. The last steps stop the instances
  * and the store.
  */
 @Tag("process")
@@ -59,6 +61,7 @@ class QuarkusGuidesIT {
 
   @TempDir static Path folder;
   private static Cluster cluster;
+  private static String url;
   private static Connection store;
   private static Coordination coordination;
   private static JavaProcess leaving;
@@ -83,18 +86,18 @@ class QuarkusGuidesIT {
       admin.roles().grantPermission("reader", Permission.read(KeyRange.prefix("public/")));
       admin.users().enableAuthentication();
     }
-    String url = "etcd://root@" + address;
+    url = "etcd://root@" + address;
     Properties login = new Properties();
     login.setProperty("password", PASSWORD);
     store = Drivers.connect(url, login);
     coordination = Coordination.of(store, "orders", "prod");
-    leaving = instance(url, 0);
-    staying = instance(url, HTTP_PORT);
+    leaving = instance(url, 0, "-Dslow.every=1s");
+    staying = instance(url, HTTP_PORT, "-Dslow.every=off");
     leaving.await("started in");
     staying.await("started in");
   }
 
-  private static JavaProcess instance(String url, int port) throws IOException {
+  private static JavaProcess instance(String url, int port, String option) throws IOException {
     return new JavaProcess(
         JavaProcess.OWN_JAVA,
         folder,
@@ -105,6 +108,8 @@ class QuarkusGuidesIT {
             "-Dquarkus.http.port=" + port,
             "-Dquarkus.grpc.clients.store.port=" + TLS_PORT,
             "-Dstore.password=" + PASSWORD,
+            "-Dholdfast.config.saved-values=values-" + port,
+            option,
             "-jar",
             Path.of("target/quarkus-app/quarkus-run.jar").toAbsolutePath().toString()));
   }
@@ -181,6 +186,9 @@ class QuarkusGuidesIT {
     store.put("config/orders/open", "true");
     await(() -> send("/call").statusCode() == 200);
     await(() -> Stream.of(get("/call"), get("/call")).distinct().count() == 2);
+    for (KeyValue listed : store.range(KeyRange.prefix("holdfast/services/")).keyValues()) {
+      assertTrue(listed.value().asUtf8().contains("{\"zone\":\"b\"}"), listed.value()::asUtf8);
+    }
   }
 
   @Test
@@ -240,6 +248,12 @@ class QuarkusGuidesIT {
   }
 
   @Test
+  @Order(5)
+  void aClaimedRunThatTheSchedulerSkipsIsReported() {
+    leaving.await("skipped the job slow: its previous execution is still running");
+  }
+
+  @Test
   @Order(6)
   void noCallFailsWhenAnInstanceOrTheStoreStops() throws Exception {
     FutureTask<String> stopped = new FutureTask<>(leaving::stop);
@@ -252,5 +266,40 @@ class QuarkusGuidesIT {
     await(() -> get("/q/health").contains("unreachable"));
     assertEquals(
         Set.of(get("/hello")), Stream.of(get("/call"), get("/call")).collect(Collectors.toSet()));
+  }
+
+  @Test
+  @Order(7)
+  void aShutdownClaimsNoRunAndWaitsForTheRunningOnes() {
+    String log = leaving.log();
+    assertTrue(log.contains("skipped the job slow: this instance is stopping"), log);
+    assertTrue(log.contains("the slow job has ended"), log);
+    assertFalse(log.contains("the application stops while"), log);
+  }
+
+  @Test
+  @Order(8)
+  void anInstanceThatStartsFromItsCacheCallsTheCachedInstances() throws IOException {
+    staying.close();
+    staying = instance(url, HTTP_PORT, "-Dslow.every=off");
+    staying.await("started in");
+    assertEquals(get("/hello"), get("/call"));
+    staying.await("skipped the job every: no endpoint served the request");
+  }
+
+  @Test
+  @Order(9)
+  void aRestartDoesNotDelayAJobWithAnInterval() throws IOException {
+    staying.close();
+    cluster.member(0).start().awaitReady(Duration.ofMinutes(2));
+    String key = coordination.prefix() + "jobs/daily";
+    assertTrue(store.get(key).isPresent());
+    Instant due = Instant.now().plusSeconds(15).truncatedTo(ChronoUnit.SECONDS);
+    store.put(key, due.minus(Duration.ofDays(1)) + " " + due + " yesterday");
+    staying = instance(url, HTTP_PORT, "-Dslow.every=off");
+    staying.await("ran daily at ");
+    // On a slow machine, the job may already be due when the instance starts.
+    long ran = Long.parseLong(staying.log().replaceFirst("(?s).*ran daily at (\\d+).*", "$1"));
+    assertTrue(ran >= due.getEpochSecond(), staying::log);
   }
 }

@@ -1,0 +1,73 @@
+package io.holdfast.config.core;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.holdfast.config.core.log.Loggers;
+import io.holdfast.formats.saved.SavedFile;
+import io.holdfast.formats.saved.SavedValuesEnvelope;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
+
+/**
+ * The service lists in the local cache. Each has its own file, so that instances which share the
+ * cache do not remove each other's. They are protected like the values. Thread-safe.
+ */
+public final class SavedServices {
+  private static final System.Logger LOG = Loggers.named("LocalCache");
+
+  private final Optional<Path> directory;
+  private final SavedValuesEnvelope seal;
+  private final Map<String, String> pending = new ConcurrentHashMap<>();
+  private boolean failing;
+
+  /** Keeps nothing if there is no file for the values. */
+  SavedServices(Optional<Path> values, SavedValuesEnvelope seal) {
+    this.directory = values.map(file -> file.resolveSibling(file.getFileName() + ".services"));
+    this.seal = seal;
+  }
+
+  /** Returns the saved text; empty if there is none, or if it is unusable, which is logged. */
+  public Optional<String> read(String name) {
+    if (directory.isEmpty() || !Files.exists(file(name))) {
+      return Optional.empty();
+    }
+    try {
+      byte[] content = seal.open(Files.readAllBytes(file(name)), seal.encrypts());
+      return Optional.of(new String(content, UTF_8));
+    } catch (IOException | SavedFile.UnusableException unusable) {
+      LOG.log(Level.WARNING, "ignoring the service list in {0}: {1}", file(name), unusable.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** Saves the text in the background. Of several that wait, only the last is written. */
+  public void write(String name, String text) {
+    if (directory.isPresent() && pending.put(name, text) == null) {
+      ForkJoinPool.commonPool().execute(() -> flush(name));
+    }
+  }
+
+  private synchronized void flush(String name) {
+    try {
+      SavedValues.replace(file(name), seal.close(pending.remove(name).getBytes(UTF_8)));
+      failing = false;
+    } catch (IOException unwritable) {
+      if (!failing) {
+        LOG.log(Level.WARNING, "cannot save a service list to {0}: {1}", file(name), unwritable.toString());
+      }
+      failing = true;
+    }
+  }
+
+  /** A service's name may be too long for a file, or differ from another only in letter case. */
+  private Path file(String name) {
+    return directory.orElseThrow().resolve(UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).toString());
+  }
+}

@@ -1,0 +1,40 @@
+package io.holdfast.driver.shared.internal;
+
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * Gives the discovery adapters the local cache of the application that owns a connection. It uses
+ * only the JDK's types, because the ConfigSource has its own copy of the driver. Thread-safe.
+ */
+public final class ServiceCache {
+  private volatile Function<String, Optional<String>> reader = name -> Optional.empty();
+  private volatile BiConsumer<String, String> writer = (name, text) -> {};
+
+  /** Returns the connection's cache, which keeps nothing until {@link #use} is called. */
+  public static ServiceCache of(Connection connection) {
+    try {
+      return connection.unwrap(ServiceCache.class);
+    } catch (HoldfastException otherDriver) {
+      return new ServiceCache();
+    }
+  }
+
+  public void use(Function<String, Optional<String>> reader, BiConsumer<String, String> writer) {
+    this.reader = reader;
+    this.writer = writer;
+  }
+
+  /** Returns the text that was last saved under a name, possibly by another process. */
+  public Optional<String> read(String name) {
+    return reader.apply(name);
+  }
+
+  /** Saves a text in the background. */
+  public void write(String name, String text) {
+    writer.accept(name, text);
+  }
+}
