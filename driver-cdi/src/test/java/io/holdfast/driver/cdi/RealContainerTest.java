@@ -1,5 +1,7 @@
 package io.holdfast.driver.cdi;
 
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.election.Elections;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -170,10 +172,50 @@ class RealContainerTest {
   }
 
   @Test
-  void locksNeedTheConfigSourceUnlessTheApplicationProducesThem() {
-    String message = failedStart(Map.of("holdfast.url", store.url()), Reporter.class);
-    assertTrue(message.contains("holdfast.config.url"), message);
+  void locksNeedOnlyAUrl() {
+    Map<String, Map<String, String>> byOwner =
+        Map.of(
+            "application,default",
+            Map.of("holdfast.url", store.url()),
+            "shop,prod",
+            Map.of("holdfast.url", store.url(), "quarkus.application.name", "shop", "mp.config.profile", "prod"));
+    byOwner.forEach(
+        (owner, settings) -> {
+          try (SeContainer application = start(settings, Reporter.class);
+              Connection direct = Drivers.connect(store.url())) {
+            assertTrue(application.select(Reporter.class).get().locks.lock("a").tryAcquire().isPresent());
+            KeyRange keys = KeyRange.prefix("holdfast/coordination/config/" + owner + "/locks/a/");
+            assertEquals(1, direct.range(keys).count());
+          }
+          forgetConfig();
+        });
+  }
+
+  /** Campaigns. */
+  @Singleton
+  static class Candidate {
+    @Inject Elections elections;
+  }
+
+  @Test
+  void aTestWithoutAStoreHasLocksInMemory() {
+    // The ConfigSource has a URL and is disabled, so the test must not use the other URL either.
+    Map<String, String> settings =
+        Map.of("holdfast.config.url", store.url(), "holdfast.url", store.url());
+    try (SeContainer application = start(settings, Reporter.class);
+        Connection direct = Drivers.connect(store.url())) {
+      Locks locks = application.select(Reporter.class).get().locks;
+      assertTrue(locks.lock("a").tryAcquire().isPresent());
+      assertFalse(locks.lock("a").tryAcquire().isPresent());
+      assertEquals(0, direct.range(KeyRange.prefix("holdfast/coordination/")).count());
+    }
     forgetConfig();
+    String message = failedStart(Map.of(), Reporter.class, Candidate.class);
+    assertTrue(message.contains("holdfast.config.url"), message);
+  }
+
+  @Test
+  void theApplicationMayProduceItsOwnLocks() {
     try (SeContainer application =
         start(Map.of("holdfast.url", store.url()), Reporter.class, OwnLocks.class)) {
       assertTrue(

@@ -85,7 +85,7 @@ final class LeasedLocks implements Locks {
     return place;
   }
 
-  private static HoldfastException locksClosed() {
+  static HoldfastException locksClosed() {
     return new HoldfastException(ErrorState.CONNECTION_CLOSED, "this Locks instance is closed");
   }
 
@@ -98,5 +98,5 @@ final class LeasedLocks implements Locks {
     Waiting.forEnd(connection, CompletableFuture.allOf(freed));
   }
 
-  private record LinePair(StoreLock readLock, StoreLock writeLock) implements StoreReadWriteLock {}
+  record LinePair(StoreLock readLock, StoreLock writeLock) implements StoreReadWriteLock {}
 }

@@ -32,6 +32,14 @@ public interface Locks extends AutoCloseable {
     return new LeasedLocks(connection, ttl);
   }
 
+  /**
+   * Creates locks for tests, which need no store and exclude only the users of the returned object.
+   * They are never lost, and {@link Hold#guard} is not supported.
+   */
+  static Locks inMemory() {
+    return new InMemoryLocks();
+  }
+
   /** Returns the exclusive lock with this name. Does not contact the store. */
   StoreLock lock(String name);
 

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /** The ways to wait for a hold. */
-abstract class QueuedAcquirable implements Acquirable {
+abstract class QueuedAcquirable implements ThreadLock.Ownable {
   private final LeasedLocks locks;
   private final LockQueue line;
 
@@ -22,7 +22,8 @@ abstract class QueuedAcquirable implements Acquirable {
     this.line = line;
   }
 
-  LockQueue line() {
+  @Override
+  public LockQueue line() {
     return line;
   }
 
@@ -39,8 +40,8 @@ abstract class QueuedAcquirable implements Acquirable {
     }
   }
 
-  /** Waits whatever happens to the thread, which stays interrupted if it was. */
-  Hold acquireUninterruptibly() {
+  @Override
+  public Hold acquireUninterruptibly() {
     Threads.checkMayBlock(locks.connection());
     try {
       return locks.claim(line, true).result().join();
@@ -98,7 +99,7 @@ abstract class QueuedAcquirable implements Acquirable {
   }
 
   /** Ends a claim that nobody waits for any more, even if it was fulfilled in this moment. */
-  private static void leave(CompletableFuture<Hold> claim) {
+  static void leave(CompletableFuture<Hold> claim) {
     if (!claim.cancel(false)) {
       claim.thenAccept(hold -> Optional.ofNullable(hold).ifPresent(Hold::releaseAsync));
     }

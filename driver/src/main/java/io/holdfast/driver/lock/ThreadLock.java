@@ -24,10 +24,18 @@ final class ThreadLock implements Lock {
    */
   record Owned(Hold hold, int depth) {}
 
-  private final QueuedLock lock;
+  /** A lock that threads can own. */
+  interface Ownable extends Acquirable {
+    LockQueue line();
+
+    /** Waits whatever happens to the thread, which stays interrupted if it was. */
+    Hold acquireUninterruptibly();
+  }
+
+  private final Ownable lock;
   private final Map<Owner, Owned> owned;
 
-  ThreadLock(QueuedLock lock, Map<Owner, Owned> owned) {
+  ThreadLock(Ownable lock, Map<Owner, Owned> owned) {
     this.lock = lock;
     this.owned = owned;
   }

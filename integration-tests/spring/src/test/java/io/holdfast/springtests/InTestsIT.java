@@ -1,5 +1,7 @@
 package io.holdfast.springtests;
 
+import io.holdfast.driver.lock.Locks;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -32,10 +34,13 @@ class InTestsIT extends WithStore {
     CompletableFuture.runAsync(this::start, task -> new Thread(task).start()).join();
     assertEquals("test", property("db.url"));
     assertEquals(Map.of(), context.getBeansOfType(HoldfastConfig.class));
+    assertTrue(bean(Locks.class).lock("report").tryAcquire().isPresent());
+    assertTrue(bean(Locks.class).lock("report").tryAcquire().isEmpty());
 
     arguments.add("--holdfast.config.in-tests=enabled");
     start();
     assertEquals("production", property("db.url"));
+    assertEquals(Set.of("holdfastLocks"), context.getBeansOfType(Locks.class).keySet());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.holdfast.config.core.settings;
 
+import io.holdfast.driver.shared.internal.RunMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.holdfast.config.core.settings;
 
+import io.holdfast.driver.shared.internal.RunMode;
 import io.holdfast.config.core.keys.Layers;
 import io.holdfast.config.core.schema.SchemaOutput;
 import io.holdfast.config.core.schema.SchemaTarget;

@@ -1,5 +1,6 @@
 package io.holdfast.config.core.settings;
 
+import io.holdfast.driver.shared.internal.RunMode;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.InvalidUrlException;
 import java.lang.System.Logger.Level;

@@ -1,5 +1,6 @@
 package io.holdfast.driver.cdi.internal;
 
+import java.util.Set;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
@@ -20,7 +21,7 @@ public class ApplicationConnections {
   private static final System.Logger LOG = System.getLogger(ApplicationConnections.class.getName());
 
   private final Map<String, String> injected;
-  private final boolean coordinates;
+  private final Set<Class<?>> recipes;
   private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private final Map<String, Connection> opened = new ConcurrentHashMap<>();
 
@@ -28,10 +29,10 @@ public class ApplicationConnections {
    * Opens nothing yet.
    *
    * @param injected by name, where the application has connections injected
-   * @param coordinates whether it has locks, elections or services injected
+   * @param recipes the types of our locks, elections and services that it has injected
    */
-  ApplicationConnections(Map<String, String> injected, boolean coordinates) {
-    this.coordinates = coordinates;
+  ApplicationConnections(Map<String, String> injected, Set<Class<?>> recipes) {
+    this.recipes = recipes;
     this.injected = Map.copyOf(injected);
   }
 
@@ -61,8 +62,8 @@ public class ApplicationConnections {
     }
   }
 
-  boolean coordinates() {
-    return coordinates;
+  Set<Class<?>> recipes() {
+    return recipes;
   }
 
   /**

@@ -1,5 +1,8 @@
 package io.holdfast.driver.cdi.internal;
 
+import java.util.List;
+import io.holdfast.driver.lock.Locks;
+import io.holdfast.driver.shared.internal.RunMode;
 import io.holdfast.driver.InvalidUrlException;
 import io.holdfast.driver.coordination.Coordination;
 import io.holdfast.driver.shared.internal.SharedSettings;
@@ -14,6 +17,8 @@ import java.util.Optional;
  */
 @ApplicationScoped
 public class ApplicationCoordination {
+  private static final System.Logger LOG = System.getLogger(ApplicationCoordination.class.getName());
+
   @Inject ApplicationConnections connections;
   private Optional<Coordination> opened = Optional.empty();
 
@@ -23,14 +28,20 @@ public class ApplicationCoordination {
       SharedSettings settings =
           connections
               .settings("")
-              .shared()
+              .forCoordination()
               .orElseThrow(
                   () ->
                       new InvalidUrlException(
-                          "to inject locks, elections or services, "
+                          "to inject locks, elections or services, set holdfast.url, or "
                               + ConnectionSettings.ENABLE_SOURCE,
                           null));
       String profile = settings.checkedProfile();
+      if (settings.application().equals(ConnectionSettings.UNNAMED) && !settings.test()) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "this application shares its locks, elections and services with all others that have no"
+                + " name; set holdfast.config.application");
+      }
       Coordination coordination =
           Coordination.of(
               settings.connectToOneMember(), settings.root(), settings.application(), profile);
@@ -38,6 +49,21 @@ public class ApplicationCoordination {
       opened = Optional.of(settings.readOnly() ? coordination.asReadOnly() : coordination);
     }
     return opened.orElseThrow();
+  }
+
+  /** Returns whether the locks are in memory, because this is a test without a store. */
+  public boolean hasLocksInMemory() {
+    return connections.settings("").forCoordination().isEmpty()
+        && RunMode.current(List.of()) == RunMode.TEST;
+  }
+
+  /** Creates the bean for the application's locks. */
+  public Locks locks() {
+    if (!hasLocksInMemory()) {
+      return open().locks();
+    }
+    LOG.log(System.Logger.Level.INFO, "this test has no store, so its locks are in memory");
+    return Locks.inMemory();
   }
 
   @PreDestroy

@@ -1,5 +1,7 @@
 package io.holdfast.driver.cdi.internal;
 
+import java.util.Set;
+import io.holdfast.driver.lock.Locks;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.event.Observes;
@@ -17,7 +19,8 @@ class ConnectionCheck {
       ApplicationConnections connections,
       ApplicationCoordination coordination) {
     connections.check();
-    if (connections.coordinates()) {
+    Set<Class<?>> recipes = connections.recipes();
+    if (!recipes.isEmpty() && !(recipes.equals(Set.of(Locks.class)) && coordination.hasLocksInMemory())) {
       coordination.open();
     }
     if (ConnectionSettings.hasHealth()) {

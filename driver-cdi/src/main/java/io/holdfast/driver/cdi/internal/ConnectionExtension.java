@@ -1,5 +1,6 @@
 package io.holdfast.driver.cdi.internal;
 
+import java.util.List;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.cdi.HoldfastConnection;
 import io.holdfast.driver.coordination.Coordination;
@@ -51,17 +52,17 @@ public class ConnectionExtension implements BuildCompatibleExtension {
   private static final String NAME = "name";
   private static final String NAMES = "names";
   private static final String PLACES = "places";
-  private static final String COORDINATES = "coordinates";
-  private static final Map<Class<?>, Function<Coordination, Object>> RECIPES =
+  private static final String INJECTED_RECIPES = "recipes";
+  private static final Map<Class<?>, Function<ApplicationCoordination, Object>> RECIPES =
       Map.of(
           Coordination.class,
-          all -> all,
+          ApplicationCoordination::open,
           Locks.class,
-          Coordination::locks,
+          ApplicationCoordination::locks,
           Elections.class,
-          Coordination::elections,
+          owner -> owner.open().elections(),
           Services.class,
-          Coordination::services);
+          owner -> owner.open().services());
   private static final Set<String> OF_EVERY_BEAN =
       Set.of(Any.class.getName(), Default.class.getName(), Named.class.getName());
   private static final Set<String> LATER =
@@ -182,13 +183,14 @@ public class ConnectionExtension implements BuildCompatibleExtension {
   public void addConnections(SyntheticComponents components) {
     wanted.removeAll(produced);
     injected.keySet().retainAll(wanted);
+    injectedRecipes.removeAll(producedRecipes);
     components
         .addBean(ApplicationConnections.class)
         .type(ApplicationConnections.class)
         .scope(Singleton.class)
         .withParam(NAMES, injected.keySet().toArray(String[]::new))
         .withParam(PLACES, injected.values().toArray(String[]::new))
-        .withParam(COORDINATES, !producedRecipes.containsAll(injectedRecipes))
+        .withParam(INJECTED_RECIPES, injectedRecipes.stream().map(Class::getName).toArray(String[]::new))
         .createWith(ConnectionsCreator.class);
     RECIPES.keySet().stream()
         .filter(type -> !producedRecipes.contains(type))
@@ -225,7 +227,7 @@ public class ConnectionExtension implements BuildCompatibleExtension {
     public Object create(Instance<Object> lookup, Parameters parameters) {
       return RECIPES
           .get(parameters.get(NAME, Class.class))
-          .apply(lookup.select(ApplicationCoordination.class).get().open());
+          .apply(lookup.select(ApplicationCoordination.class).get());
     }
   }
 
@@ -240,7 +242,10 @@ public class ConnectionExtension implements BuildCompatibleExtension {
       for (int each = 0; each < names.length; each++) {
         injected.put(names[each], places[each]);
       }
-      return new ApplicationConnections(injected, parameters.get(COORDINATES, Boolean.class));
+      List<String> typeNames = List.of(parameters.get(INJECTED_RECIPES, String[].class));
+      Set<Class<?>> recipes = new HashSet<>(RECIPES.keySet());
+      recipes.removeIf(type -> !typeNames.contains(type.getName()));
+      return new ApplicationConnections(injected, recipes);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.holdfast.driver.cdi.internal;
 
+import java.util.HashMap;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.driver.shared.internal.ServiceCache;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -31,6 +33,9 @@ record ConnectionSettings(Config config, String name) {
   static final String ENABLE_SOURCE =
       "enable the ConfigSource with holdfast.config.url; a test needs @HoldfastTest or,"
           + " on Quarkus, the Dev Services of io.holdfast:holdfast-quarkus";
+
+  /** Stands for the name of an application that has none. */
+  static final String UNNAMED = "application";
 
   private static final String START = "holdfast.";
 
@@ -67,14 +72,59 @@ record ConnectionSettings(Config config, String name) {
     if (ownUrl.isEmpty()) {
       properties.putAll(shared.orElseThrow().properties());
     }
+    readAll(url, properties);
+    return Drivers.connect(url, properties);
+  }
+
+  private void readAll(String url, Properties into) {
     for (Driver driver : Drivers.installed()) {
       if (driver.acceptsUrl(url)) {
         for (DriverProperty property : driver.properties()) {
-          read(property, properties);
+          read(property, into);
         }
       }
     }
-    return Drivers.connect(url, properties);
+  }
+
+  /**
+   * Returns the settings for locks, elections and services: the ConfigSource's, or else those of
+   * {@code holdfast.url}. A ConfigSource that is disabled, as in a test, is not replaced.
+   */
+  Optional<SharedSettings> forCoordination() {
+    return shared().or(() -> text("url").filter(url -> text("config.url").isEmpty()).map(this::withoutSource));
+  }
+
+  private SharedSettings withoutSource(String url) {
+    Properties properties = new Properties();
+    readAll(url, properties);
+    Map<String, String> texts = new HashMap<>();
+    properties.stringPropertyNames().forEach(one -> texts.put(one, properties.getProperty(one)));
+    String application =
+        text("config.application")
+            .or(() -> config.getOptionalValue("quarkus.application.name", String.class))
+            .orElse(UNNAMED);
+    List<String> profiles = text("config.coordination-profile").map(List::of).orElseGet(this::profiles);
+    return new SharedSettings(
+        url,
+        texts,
+        text("config.prefix").orElse("config/"),
+        application,
+        profiles.isEmpty() ? List.of(CoordinationKeys.DEFAULT_PROFILE) : profiles,
+        false,
+        false);
+  }
+
+  /** MicroProfile Config has no method for them, and Quarkus chooses one by its launch mode. */
+  private List<String> profiles() {
+    try {
+      List<?> active = (List<?>) config.getClass().getMethod("getProfiles").invoke(config);
+      return active.stream().map(String::valueOf).toList();
+    } catch (ReflectiveOperationException notSmallRye) {
+      return Stream.of("quarkus.profile", "mp.config.profile")
+          .flatMap(key -> config.getOptionalValues(key, String.class).stream())
+          .findFirst()
+          .orElse(List.of());
+    }
   }
 
   private InvalidUrlException missingUrl() {

@@ -1,4 +1,4 @@
-package io.holdfast.config.core.settings;
+package io.holdfast.driver.shared.internal;
 
 import java.io.File;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * Tells whether the application runs in a test, in dev mode or as a deployment. Only what is
  * running counts, because test libraries often end up on the class path of a deployment.
  */
-enum RunMode {
+public enum RunMode {
   TEST,
   DEV,
   DEPLOYED;
@@ -29,7 +29,7 @@ enum RunMode {
       Pattern.compile(
           "(.*/)?(target/classes|build/classes/\\w+/main|out/production/[^/]+|bin/main)/?");
 
-  static RunMode current(List<String> profiles) {
+  public static RunMode current(List<String> profiles) {
     String quarkus = quarkusLaunchMode();
     if (quarkus.equals("TEST") || runsTests(Thread.currentThread().getStackTrace())) {
       return TEST;
