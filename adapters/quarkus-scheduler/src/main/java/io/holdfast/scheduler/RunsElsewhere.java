@@ -127,7 +127,15 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
       if (stored.equals(wanted)) {
         return true;
       }
-      claims.reportIfInFuture(job, stored, SKIPPED);
+      boolean reported = claims.reportIfInFuture(job, stored, SKIPPED);
+      if (!reported && isCron(trigger) && stored.from().isAfter(tick)) {
+        SKIPPED.report(
+            job,
+            Reason.LATE,
+            "a later execution was claimed first, so the one at "
+                + tick
+                + " may not have run; check the store's latency and the instances' clocks");
+      }
       if (!isCron(trigger) && !fireBy(trigger, next, due(stored, period))) {
         warnOnce(
             "the job "

@@ -128,6 +128,12 @@ class JourneyIT {
     new CoordinationSteps(journey).tickDuring(new TeamSteps(journey)::killTheLeaderDuringChanges);
   }
 
+  @Order(58)
+  @Test
+  void aJobLosesNoTickAndDoublesNoneThroughADeploymentAndFrozenMembers() {
+    new JobSteps(journey).tickThroughADeploymentAndFrozenMembers();
+  }
+
   @Order(60)
   @ParameterizedTest
   @EnumSource

@@ -44,6 +44,10 @@ abstract class Service {
     return process != null && process.isAlive();
   }
 
+  long pid() {
+    return process.pid();
+  }
+
   void awaitReady() {
     await("become ready", this::isReady);
   }

@@ -72,9 +72,12 @@ public final class JobClaims {
   /**
    * Reports a run that was skipped for this claim, if that is dated in the future. Does not replace
    * the claim, because this instance's clock may be the wrong one.
+   *
+   * @return whether it has reported the run
    */
-  public void reportIfInFuture(String job, Claim last, SkippedRuns skipped) {
-    if (last.from().isAfter(Instant.now().plus(CLOCK_TOLERANCE))) {
+  public boolean reportIfInFuture(String job, Claim last, SkippedRuns skipped) {
+    boolean inFuture = last.from().isAfter(Instant.now().plus(CLOCK_TOLERANCE));
+    if (inFuture) {
       skipped.report(
           job,
           SkippedRuns.Reason.CLOCK,
@@ -83,6 +86,7 @@ public final class JobClaims {
               + "; correct the instances' clocks, then delete the key "
               + key(job));
     }
+    return inFuture;
   }
 
   public String key(String job) {

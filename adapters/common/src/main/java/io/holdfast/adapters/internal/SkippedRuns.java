@@ -11,6 +11,7 @@ public final class SkippedRuns {
   public enum Reason {
     ERROR(false),
     CLOCK(false),
+    LATE(false),
     STILL_RUNNING(false),
     SHUTDOWN(true),
     NO_STORE(true),

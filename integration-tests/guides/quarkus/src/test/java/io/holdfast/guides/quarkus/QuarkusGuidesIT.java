@@ -243,6 +243,9 @@ class QuarkusGuidesIT {
   @Order(5)
   void aClaimFromAWrongClockIsReported() {
     String key = coordination.prefix() + "jobs/cron";
+    Instant soon = Instant.now().plusSeconds(50);
+    store.put(key, soon + " " + soon.plusSeconds(1) + " later");
+    staying.await("skipped the job cron: a later execution was claimed first");
     store.put(key, "2999-01-01T00:00:00Z 2999-01-01T00:00:01Z ahead");
     staying.await("correct the instances' clocks, then delete the key " + key);
   }
