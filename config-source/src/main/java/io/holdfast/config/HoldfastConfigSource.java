@@ -1,6 +1,5 @@
 package io.holdfast.config;
 
-import java.util.function.Function;
 import io.holdfast.config.core.Change;
 import io.holdfast.config.core.ChangeListener;
 import io.holdfast.config.core.ValueSaver;
@@ -26,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;

@@ -1,15 +1,15 @@
 package io.holdfast.spring;
 
-import io.holdfast.driver.shared.internal.ServiceCache;
-import io.holdfast.spring.internal.boot.LateShutdown;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.coordination.Coordination;
 import io.holdfast.driver.discovery.Services;
 import io.holdfast.driver.election.Elections;
 import io.holdfast.driver.lock.Locks;
 import io.holdfast.driver.shared.internal.OpenRecipes;
+import io.holdfast.driver.shared.internal.ServiceCache;
 import io.holdfast.driver.shared.internal.SharedSettings;
 import io.holdfast.spring.internal.boot.ActuatorSupport;
+import io.holdfast.spring.internal.boot.LateShutdown;
 import io.holdfast.spring.internal.boot.SpringStore;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -62,7 +62,8 @@ public final class HoldfastAutoConfiguration {
     Connection own = settings.connectToOneMember();
     shutdown.add(own::close);
     ServiceCache.of(own).use(store.savedServices::read, store.savedServices::write);
-    Coordination coordination = Coordination.of(own, settings.root(), settings.application(), profile);
+    Coordination coordination =
+        Coordination.of(own, settings.root(), settings.application(), profile);
     shutdown.add(coordination::close);
     return settings.readOnly() ? coordination.asReadOnly() : coordination;
   }

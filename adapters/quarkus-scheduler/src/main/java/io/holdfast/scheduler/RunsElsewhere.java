@@ -1,36 +1,36 @@
 package io.holdfast.scheduler;
 
 import static jakarta.enterprise.event.Reception.IF_EXISTS;
+
+import io.holdfast.adapters.internal.JobClaims;
 import io.holdfast.adapters.internal.JobClaims.Claim;
 import io.holdfast.adapters.internal.SkippedRuns;
 import io.holdfast.adapters.internal.SkippedRuns.Reason;
-import io.holdfast.scheduler.internal.framework.IntervalTriggers;
-import io.quarkus.scheduler.FailedExecution;
-import io.quarkus.scheduler.SkippedExecution;
-import io.quarkus.scheduler.SuccessfulExecution;
-import jakarta.annotation.Priority;
-import jakarta.enterprise.event.Observes;
-import jakarta.enterprise.event.Shutdown;
-import jakarta.interceptor.Interceptor;
-import java.lang.System.Logger.Level;
-import java.util.Collections;
-import java.util.List;
-import io.holdfast.adapters.internal.JobClaims;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
 import io.holdfast.driver.coordination.Coordination;
+import io.holdfast.scheduler.internal.framework.IntervalTriggers;
+import io.quarkus.scheduler.FailedExecution;
 import io.quarkus.scheduler.Scheduled;
 import io.quarkus.scheduler.ScheduledExecution;
+import io.quarkus.scheduler.SkippedExecution;
+import io.quarkus.scheduler.SuccessfulExecution;
 import io.quarkus.scheduler.Trigger;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Shutdown;
 import jakarta.enterprise.inject.CreationException;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import jakarta.interceptor.Interceptor;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -40,7 +40,8 @@ import java.util.function.Predicate;
  * Thread-safe.
  *
  * <p>Use it as {@code skipExecutionIf = RunsElsewhere.class}. It blocks while it asks the store,
- * and skips the execution if that fails, which it logs and counts. Different executions may overlap.
+ * and skips the execution if that fails, which it logs and counts. Different executions may
+ * overlap.
  */
 @Singleton
 public final class RunsElsewhere implements Scheduled.SkipPredicate {
@@ -168,8 +169,8 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
   }
 
   /**
-   * Returns how long a claim lasts. For an interval, that is until the next execution. It would also
-   * be safe for cron, but would skip a run after the job is moved to an earlier time.
+   * Returns how long a claim lasts. For an interval, that is until the next execution. It would
+   * also be safe for cron, but would skip a run after the job is moved to an earlier time.
    */
   private static Duration period(Trigger trigger, Instant tick, Instant next) {
     if (isCron(trigger)) {
@@ -212,13 +213,15 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
 
   /** The scheduler fires until after the beans are destroyed, when a claimed job could not run. */
   void stopClaiming(
-      @Observes(notifyObserver = IF_EXISTS) @Priority(Interceptor.Priority.PLATFORM_BEFORE) Shutdown event) {
+      @Observes(notifyObserver = IF_EXISTS) @Priority(Interceptor.Priority.PLATFORM_BEFORE)
+          Shutdown event) {
     active.stop();
   }
 
   /** Follows the application's observers, which may tell its jobs to end. */
   void awaitJobs(
-      @Observes(notifyObserver = IF_EXISTS) @Priority(Interceptor.Priority.LIBRARY_AFTER) Shutdown event) {
+      @Observes(notifyObserver = IF_EXISTS) @Priority(Interceptor.Priority.LIBRARY_AFTER)
+          Shutdown event) {
     for (String job : active.awaitEnd(SHUTDOWN_WAIT)) {
       LOG.log(
           Level.WARNING,

@@ -128,7 +128,8 @@ final class HeldClaims {
     /** A scheduler interrupts its jobs without waiting for them, so they end just about now. */
     private void awaitRelease() {
       try {
-        if (Instant.now().isBefore(until()) && !finished.await(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
+        if (Instant.now().isBefore(until())
+            && !finished.await(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
           warn(
               end.isEmpty()
                   ? "the application stops while the job is still running"

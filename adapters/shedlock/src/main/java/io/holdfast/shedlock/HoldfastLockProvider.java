@@ -1,23 +1,22 @@
 package io.holdfast.shedlock;
 
-import io.holdfast.adapters.internal.SkippedRuns;
-import io.holdfast.driver.shared.internal.OpenRecipes;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.holdfast.adapters.internal.JobClaims;
+import io.holdfast.adapters.internal.SkippedRuns;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.coordination.Coordination;
+import io.holdfast.driver.shared.internal.OpenRecipes;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps ShedLock's locks in the store, with one key for each name. Thread-safe.

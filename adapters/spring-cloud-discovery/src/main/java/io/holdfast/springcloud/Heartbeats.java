@@ -48,7 +48,8 @@ final class Heartbeats implements SmartLifecycle {
       try {
         publisher.publishEvent(new HeartbeatEvent(this, count.incrementAndGet()));
       } catch (RuntimeException thrown) {
-        LOG.log(System.Logger.Level.WARNING, "a listener of HeartbeatEvent threw an exception", thrown);
+        LOG.log(
+            System.Logger.Level.WARNING, "a listener of HeartbeatEvent threw an exception", thrown);
       }
     }
   }

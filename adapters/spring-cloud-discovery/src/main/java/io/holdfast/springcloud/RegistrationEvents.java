@@ -37,7 +37,8 @@ final class RegistrationEvents implements SelfRegistration.Events {
     return new Own(BlockingDiscovery.convert(service, List.of(instance)).get(0));
   }
 
-  private record Own(org.springframework.cloud.client.ServiceInstance listed) implements Registration {
+  private record Own(org.springframework.cloud.client.ServiceInstance listed)
+      implements Registration {
     @Override
     public String getInstanceId() {
       return listed.getInstanceId();

@@ -1,7 +1,5 @@
 package io.holdfast.stork;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.holdfast.adapters.internal.RegistrationSettings;
 import io.holdfast.adapters.internal.SelfRegistration;
 import io.holdfast.driver.coordination.Coordination;
@@ -21,6 +19,8 @@ import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +67,9 @@ final class QuarkusRegistration {
         server.getPort() > 0 ? server.getPort() : config.getValue(portProperty, Integer.class);
     SelfRegistration own =
         new SelfRegistration(
-            coordination.get(), settings.orElseThrow().instance(server.getHost(), port, secure, metadata()), new SelfRegistration.Events() {});
+            coordination.get(),
+            settings.orElseThrow().instance(server.getHost(), port, secure, metadata()),
+            new SelfRegistration.Events() {});
     registration = Optional.of(own);
     if (hasHealth()) {
       Thread thread = new Thread(() -> followReadiness(own), "holdfast-registration");

@@ -1,6 +1,5 @@
 package io.holdfast.config.core;
 
-import java.nio.file.Path;
 import static io.holdfast.config.core.StatusTracker.isTimeout;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
@@ -27,6 +26,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.saved.SavedValuesEnvelope;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -41,7 +41,10 @@ final class LocalCache {
 
   /** Returns the cache, if there is one, and gives the connection the members of the last run. */
   static Optional<SavedValues> open(
-      Optional<Path> file, SourceSettings settings, SavedValuesEnvelope seal, Connection connection) {
+      Optional<Path> file,
+      SourceSettings settings,
+      SavedValuesEnvelope seal,
+      Connection connection) {
     file.ifPresent(
         values ->
             rememberMembers(

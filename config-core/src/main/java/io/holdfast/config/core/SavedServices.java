@@ -42,7 +42,11 @@ public final class SavedServices {
       byte[] content = seal.open(Files.readAllBytes(file(name)), seal.encrypts());
       return Optional.of(new String(content, UTF_8));
     } catch (IOException | SavedFile.UnusableException unusable) {
-      LOG.log(Level.WARNING, "ignoring the service list in {0}: {1}", file(name), unusable.getMessage());
+      LOG.log(
+          Level.WARNING,
+          "ignoring the service list in {0}: {1}",
+          file(name),
+          unusable.getMessage());
       return Optional.empty();
     }
   }
@@ -60,7 +64,11 @@ public final class SavedServices {
       failing = false;
     } catch (IOException unwritable) {
       if (!failing) {
-        LOG.log(Level.WARNING, "cannot save a service list to {0}: {1}", file(name), unwritable.toString());
+        LOG.log(
+            Level.WARNING,
+            "cannot save a service list to {0}: {1}",
+            file(name),
+            unwritable.toString());
       }
       failing = true;
     }

@@ -1,7 +1,5 @@
 package io.holdfast.driver.cdi;
 
-import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.election.Elections;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -11,6 +9,8 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.election.Elections;
 import io.holdfast.driver.lock.Locks;
 import io.holdfast.harness.RealStore;
 import io.smallrye.config.PropertiesConfigSource;
@@ -178,12 +178,19 @@ class RealContainerTest {
             "application,default",
             Map.of("holdfast.url", store.url()),
             "shop,prod",
-            Map.of("holdfast.url", store.url(), "quarkus.application.name", "shop", "mp.config.profile", "prod"));
+            Map.of(
+                "holdfast.url",
+                store.url(),
+                "quarkus.application.name",
+                "shop",
+                "mp.config.profile",
+                "prod"));
     byOwner.forEach(
         (owner, settings) -> {
           try (SeContainer application = start(settings, Reporter.class);
               Connection direct = Drivers.connect(store.url())) {
-            assertTrue(application.select(Reporter.class).get().locks.lock("a").tryAcquire().isPresent());
+            assertTrue(
+                application.select(Reporter.class).get().locks.lock("a").tryAcquire().isPresent());
             KeyRange keys = KeyRange.prefix("holdfast/coordination/config/" + owner + "/locks/a/");
             assertEquals(1, direct.range(keys).count());
           }

@@ -1,13 +1,5 @@
 package io.holdfast.driver.discovery;
 
-import io.holdfast.driver.Watch;
-import io.holdfast.driver.WatchBatch;
-import io.holdfast.driver.WatchEvent;
-import io.holdfast.driver.WatchListener;
-import io.holdfast.driver.WatchResync;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.function.Consumer;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
@@ -15,16 +7,24 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.Lease;
 import io.holdfast.driver.RangeRequest;
+import io.holdfast.driver.Watch;
+import io.holdfast.driver.WatchBatch;
+import io.holdfast.driver.WatchEvent;
+import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
+import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.shared.internal.Failures;
 import io.holdfast.driver.shared.internal.RetryingWatch;
 import io.holdfast.driver.shared.internal.TimeToLive;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 

@@ -1,6 +1,5 @@
 package io.holdfast.driver.internal;
 
-import io.holdfast.driver.shared.internal.ServiceCache;
 import io.holdfast.driver.AsyncConnection;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
@@ -30,6 +29,7 @@ import io.holdfast.driver.internal.thread.DriverThreads;
 import io.holdfast.driver.internal.wire.Wire;
 import io.holdfast.driver.shared.internal.KnownMembers;
 import io.holdfast.driver.shared.internal.OpenRecipes;
+import io.holdfast.driver.shared.internal.ServiceCache;
 import io.holdfast.driver.shared.internal.StartCalls;
 import io.holdfast.driver.shared.internal.StoreProgress;
 import java.time.Duration;

@@ -106,7 +106,9 @@ final class InMemoryLocks implements Locks {
 
     boolean hasOtherPermitsThan(Queue other) {
       return permits() != other.permits()
-          && line.seats().map(LockQueue.Seats::base).equals(other.line.seats().map(LockQueue.Seats::base));
+          && line.seats()
+              .map(LockQueue.Seats::base)
+              .equals(other.line.seats().map(LockQueue.Seats::base));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.holdfast.journey;
 
-import java.time.Instant;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -72,7 +72,9 @@ final class JobSteps {
     long now = Instant.now().getEpochSecond();
     running.await(
         "run the jobs",
-        () -> IntStream.range(0, JOBS).allMatch(job -> ticks(job).stream().anyMatch(tick -> tick > now)));
+        () ->
+            IntStream.range(0, JOBS)
+                .allMatch(job -> ticks(job).stream().anyMatch(tick -> tick > now)));
   }
 
   private List<Long> ticks(int job) {

@@ -1,14 +1,14 @@
 package io.holdfast.springtests;
 
-import io.holdfast.driver.lock.Locks;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.lock.Locks;
 import io.holdfast.harness.Ports;
 import io.holdfast.spring.HoldfastConfig;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -97,15 +96,16 @@ public final class JobClaims {
   public Optional<Claim> moveEnd(String job, Claim held, Instant until) {
     Claim wanted = new Claim(held.from(), until, held.token());
     return write(
-        job,
-        wanted,
-        stored -> stored.map(Claim::token).equals(Optional.of(held.token())),
-        Instant.MAX).filter(wanted::equals);
+            job,
+            wanted,
+            stored -> stored.map(Claim::token).equals(Optional.of(held.token())),
+            Instant.MAX)
+        .filter(wanted::equals);
   }
 
   /**
-   * Returns the job's claim afterwards. An unknown outcome is retried at any time, because the claim
-   * would otherwise block the job.
+   * Returns the job's claim afterwards. An unknown outcome is retried at any time, because the
+   * claim would otherwise block the job.
    */
   private Optional<Claim> write(
       String job, Claim wanted, Predicate<Optional<Claim>> mayReplace, Instant retryUntil) {

@@ -1,7 +1,7 @@
 package io.holdfast.adapters.internal;
 
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.shared.internal.ServiceCache;
 import io.holdfast.driver.shared.internal.StoreProgress;
 import java.lang.System.Logger.Level;
@@ -65,7 +65,8 @@ final class KnownList<T> {
   }
 
   private void checkAfter(int seconds, int waitedSeconds) {
-    CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS).execute(() -> check(waitedSeconds));
+    CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS)
+        .execute(() -> check(waitedSeconds));
   }
 
   private void check(int waitedSeconds) {

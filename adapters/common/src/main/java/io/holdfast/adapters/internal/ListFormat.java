@@ -34,7 +34,9 @@ record ListFormat<T>(Function<T, List<String>> toFields, Function<List<String>, 
   }
 
   private static String line(List<String> fields) {
-    return fields.stream().map(one -> URLEncoder.encode(one, UTF_8)).collect(joining(" ", "", "\n"));
+    return fields.stream()
+        .map(one -> URLEncoder.encode(one, UTF_8))
+        .collect(joining(" ", "", "\n"));
   }
 
   private static List<String> fields(String line) {
@@ -43,7 +45,8 @@ record ListFormat<T>(Function<T, List<String>> toFields, Function<List<String>, 
 
   private static List<String> fieldsOf(ServiceInstance instance) {
     List<String> fields =
-        new ArrayList<>(List.of(instance.id(), instance.address(), String.valueOf(instance.port())));
+        new ArrayList<>(
+            List.of(instance.id(), instance.address(), String.valueOf(instance.port())));
     instance.metadata().forEach((name, value) -> fields.addAll(List.of(name, value)));
     return fields;
   }
@@ -53,6 +56,7 @@ record ListFormat<T>(Function<T, List<String>> toFields, Function<List<String>, 
     for (int name = 3; name < fields.size(); name += 2) {
       metadata.put(fields.get(name), fields.get(name + 1));
     }
-    return new ServiceInstance(fields.get(0), fields.get(1), Integer.parseInt(fields.get(2)), metadata);
+    return new ServiceInstance(
+        fields.get(0), fields.get(1), Integer.parseInt(fields.get(2)), metadata);
   }
 }

@@ -1,6 +1,5 @@
 package io.holdfast.adapters.internal;
 
-import java.util.HashMap;
 import io.holdfast.driver.discovery.ServiceInstance;
 import io.holdfast.driver.shared.internal.GoDuration;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,7 +76,8 @@ public record RegistrationSettings(
   }
 
   /** Describes the instance whose HTTP server listens on this host and port. */
-  public ServiceInstance instance(String boundHost, int boundPort, boolean secure, Map<String, String> metadata) {
+  public ServiceInstance instance(
+      String boundHost, int boundPort, boolean secure, Map<String, String> metadata) {
     String host = address.orElseGet(() -> reachableAddress(boundHost));
     int advertised = port.orElse(boundPort);
     Map<String, String> all = new HashMap<>(metadata);

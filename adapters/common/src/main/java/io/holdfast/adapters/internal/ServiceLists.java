@@ -77,13 +77,17 @@ public final class ServiceLists implements AutoCloseable {
   public CompletableFuture<List<ServiceInstance>> instances(String service) {
     return coordination.isEmpty()
         ? CompletableFuture.completedFuture(List.of())
-        : lists.computeIfAbsent(service, this::open).content().thenApply(known -> known.orElse(List.of()));
+        : lists
+            .computeIfAbsent(service, this::open)
+            .content()
+            .thenApply(known -> known.orElse(List.of()));
   }
 
   private KnownList<ServiceInstance> open(String service) {
     Coordination own = coordination.orElseThrow();
     KnownList<ServiceInstance> list =
-        KnownList.await(own.connection(), own.prefix(), "instances of " + service, ListFormat.INSTANCES);
+        KnownList.await(
+            own.connection(), own.prefix(), "instances of " + service, ListFormat.INSTANCES);
     own.services().list(service, updating(list)::accept);
     return list;
   }
@@ -91,7 +95,8 @@ public final class ServiceLists implements AutoCloseable {
   private synchronized KnownList<String> watchNames(Coordination own) {
     if (names.isEmpty()) {
       KnownList<String> list =
-          KnownList.await(own.connection(), own.prefix(), "names of the services", ListFormat.NAMES);
+          KnownList.await(
+              own.connection(), own.prefix(), "names of the services", ListFormat.NAMES);
       names = Optional.of(new WatchedNames(list, own.services().watchNames(updating(list))));
     }
     return names.orElseThrow().list();

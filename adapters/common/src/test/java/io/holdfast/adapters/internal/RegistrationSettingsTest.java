@@ -47,7 +47,8 @@ class RegistrationSettingsTest {
 
   @Test
   void settingsOverrideWhatTheServerListensOn() {
-    assertEquals("fd00::7", with("address", "fd00::7").instance("10.0.0.7", 80, false, Map.of()).address());
+    assertEquals(
+        "fd00::7", with("address", "fd00::7").instance("10.0.0.7", 80, false, Map.of()).address());
     assertEquals(
         new ServiceInstance("10.0.0.7-443", "10.0.0.7", 443, Map.of("secure", "true")),
         with("port", "443").instance("10.0.0.7", 8443, true, Map.of()));
@@ -57,6 +58,7 @@ class RegistrationSettingsTest {
   @ParameterizedTest
   @CsvSource({"0.0.0.0", "::", "[::]", "''"})
   void aWildcardIsNotRegistered(String wildcard) {
-    assertNotEquals(wildcard, with("address", "").instance(wildcard, 80, false, Map.of()).address());
+    assertNotEquals(
+        wildcard, with("address", "").instance(wildcard, 80, false, Map.of()).address());
   }
 }

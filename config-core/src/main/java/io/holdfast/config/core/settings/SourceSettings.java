@@ -1,6 +1,5 @@
 package io.holdfast.config.core.settings;
 
-import io.holdfast.driver.shared.internal.RunMode;
 import io.holdfast.config.core.keys.Layers;
 import io.holdfast.config.core.schema.SchemaOutput;
 import io.holdfast.config.core.schema.SchemaTarget;
@@ -8,6 +7,7 @@ import io.holdfast.config.core.status.InstanceReport;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.driver.shared.internal.LiteralSecrets;
+import io.holdfast.driver.shared.internal.RunMode;
 import io.holdfast.driver.shared.internal.SharedSettings;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.ApplicationKeys;

@@ -1,8 +1,8 @@
 package io.holdfast.config.core.settings;
 
-import io.holdfast.driver.shared.internal.RunMode;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.InvalidUrlException;
+import io.holdfast.driver.shared.internal.RunMode;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;

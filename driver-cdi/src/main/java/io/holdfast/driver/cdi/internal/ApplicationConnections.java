@@ -1,6 +1,5 @@
 package io.holdfast.driver.cdi.internal;
 
-import java.util.Set;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
@@ -8,6 +7,7 @@ import io.holdfast.driver.shared.internal.OpenRecipes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,14 +1,14 @@
 package io.holdfast.driver.cdi.internal;
 
-import java.util.List;
-import io.holdfast.driver.lock.Locks;
-import io.holdfast.driver.shared.internal.RunMode;
 import io.holdfast.driver.InvalidUrlException;
 import io.holdfast.driver.coordination.Coordination;
+import io.holdfast.driver.lock.Locks;
+import io.holdfast.driver.shared.internal.RunMode;
 import io.holdfast.driver.shared.internal.SharedSettings;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -17,7 +17,8 @@ import java.util.Optional;
  */
 @ApplicationScoped
 public class ApplicationCoordination {
-  private static final System.Logger LOG = System.getLogger(ApplicationCoordination.class.getName());
+  private static final System.Logger LOG =
+      System.getLogger(ApplicationCoordination.class.getName());
 
   @Inject ApplicationConnections connections;
   private Optional<Coordination> opened = Optional.empty();

@@ -1,12 +1,12 @@
 package io.holdfast.driver.cdi.internal;
 
-import java.util.Set;
 import io.holdfast.driver.lock.Locks;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.interceptor.Interceptor;
+import java.util.Set;
 
 /** Ends the start of an application whose connections cannot be opened as they are configured. */
 @Dependent
@@ -20,7 +20,8 @@ class ConnectionCheck {
       ApplicationCoordination coordination) {
     connections.check();
     Set<Class<?>> recipes = connections.recipes();
-    if (!recipes.isEmpty() && !(recipes.equals(Set.of(Locks.class)) && coordination.hasLocksInMemory())) {
+    if (!recipes.isEmpty()
+        && !(recipes.equals(Set.of(Locks.class)) && coordination.hasLocksInMemory())) {
       coordination.open();
     }
     if (ConnectionSettings.hasHealth()) {

@@ -1,6 +1,5 @@
 package io.holdfast.driver.cdi.internal;
 
-import java.util.List;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.cdi.HoldfastConnection;
 import io.holdfast.driver.coordination.Coordination;
@@ -35,6 +34,7 @@ import jakarta.inject.Singleton;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -190,7 +190,8 @@ public class ConnectionExtension implements BuildCompatibleExtension {
         .scope(Singleton.class)
         .withParam(NAMES, injected.keySet().toArray(String[]::new))
         .withParam(PLACES, injected.values().toArray(String[]::new))
-        .withParam(INJECTED_RECIPES, injectedRecipes.stream().map(Class::getName).toArray(String[]::new))
+        .withParam(
+            INJECTED_RECIPES, injectedRecipes.stream().map(Class::getName).toArray(String[]::new))
         .createWith(ConnectionsCreator.class);
     RECIPES.keySet().stream()
         .filter(type -> !producedRecipes.contains(type))

@@ -1,23 +1,23 @@
 package io.holdfast.driver.cdi.internal;
 
-import java.util.HashMap;
-import io.holdfast.driver.shared.internal.CoordinationKeys;
-import io.holdfast.driver.shared.internal.ServiceCache;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Driver;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.InvalidUrlException;
+import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.driver.shared.internal.LiteralSecrets;
+import io.holdfast.driver.shared.internal.ServiceCache;
 import io.holdfast.driver.shared.internal.SharedSettings;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -91,7 +91,8 @@ record ConnectionSettings(Config config, String name) {
    * {@code holdfast.url}. A ConfigSource that is disabled, as in a test, is not replaced.
    */
   Optional<SharedSettings> forCoordination() {
-    return shared().or(() -> text("url").filter(url -> text("config.url").isEmpty()).map(this::withoutSource));
+    return shared()
+        .or(() -> text("url").filter(url -> text("config.url").isEmpty()).map(this::withoutSource));
   }
 
   private SharedSettings withoutSource(String url) {
@@ -103,7 +104,8 @@ record ConnectionSettings(Config config, String name) {
         text("config.application")
             .or(() -> config.getOptionalValue("quarkus.application.name", String.class))
             .orElse(UNNAMED);
-    List<String> profiles = text("config.coordination-profile").map(List::of).orElseGet(this::profiles);
+    List<String> profiles =
+        text("config.coordination-profile").map(List::of).orElseGet(this::profiles);
     return new SharedSettings(
         url,
         texts,

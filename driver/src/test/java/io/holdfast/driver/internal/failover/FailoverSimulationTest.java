@@ -156,7 +156,9 @@ class FailoverSimulationTest {
 
   private void startIdle(long seed) {
     start(seed, 0);
-    Stream.generate(() -> SimulatedClient.idle(simulation, members)).limit(12).forEach(clients::add);
+    Stream.generate(() -> SimulatedClient.idle(simulation, members))
+        .limit(12)
+        .forEach(clients::add);
   }
 
   /** Lets each client send a request, and returns how many got a response. */

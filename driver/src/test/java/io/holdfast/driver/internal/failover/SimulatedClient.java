@@ -94,16 +94,18 @@ final class SimulatedClient implements FailoverPolicy.Preference<SimulatedMember
 
   static SimulatedClient instance(Simulation simulation, List<SimulatedMember> members) {
     return new SimulatedClient(
-        simulation,
-        members,
-        Balancing.STICKY,
-        new RenewalSchedule(OF_INSTANCE, 15 * SECOND, true, true)).withLeaseAndWatch();
+            simulation,
+            members,
+            Balancing.STICKY,
+            new RenewalSchedule(OF_INSTANCE, 15 * SECOND, true, true))
+        .withLeaseAndWatch();
   }
 
   static SimulatedClient lockHolder(
       Simulation simulation, List<SimulatedMember> members, Balancing balancing, long ttlNanos) {
     return new SimulatedClient(
-        simulation, members, balancing, new RenewalSchedule(OF_DRIVER, ttlNanos, false, false)).withLeaseAndWatch();
+            simulation, members, balancing, new RenewalSchedule(OF_DRIVER, ttlNanos, false, false))
+        .withLeaseAndWatch();
   }
 
   @Override

@@ -1,7 +1,5 @@
 package io.holdfast.guides.quarkus;
 
-import io.holdfast.driver.KeyValue;
-import java.time.temporal.ChronoUnit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.coordination.Coordination;
@@ -27,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
@@ -46,8 +46,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The guides for jobs, discovery, flags and gRPC, on two instances. The last steps stop the instances
- * and the store.
+ * The guides for jobs, discovery, flags and gRPC, on two instances. The last steps stop the
+ * instances and the store.
  */
 @Tag("process")
 @Tag("application-guides")

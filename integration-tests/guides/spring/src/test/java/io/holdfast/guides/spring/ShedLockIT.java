@@ -1,10 +1,5 @@
 package io.holdfast.guides.spring;
 
-import io.holdfast.driver.coordination.Coordination;
-import io.holdfast.harness.JavaProcess;
-import io.micrometer.core.instrument.Metrics;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -14,10 +9,14 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.coordination.Coordination;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
+import io.holdfast.harness.JavaProcess;
 import io.holdfast.shedlock.HoldfastLockProvider;
+import io.micrometer.core.instrument.Metrics;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -27,6 +26,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -105,8 +105,7 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
   }
 
   private static Instant endOf(String key) {
-    return Instant.parse(
-        store.get(key).orElseThrow().value().asUtf8().split(" ", -1)[1]);
+    return Instant.parse(store.get(key).orElseThrow().value().asUtf8().split(" ", -1)[1]);
   }
 
   /** Returns a provider that runs the fault after each call of a method of its connection. */
@@ -225,7 +224,8 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
                 "--holdfast.config.url=etcd://" + cluster.endpoints(),
                 "--holdfast.config.startup-timeout=2m",
                 "--holdfast.config.driver.requestTimeout=1m"))) {
-      List.of("awaited", "interrupted", "endless").forEach(job -> application.await("running " + job));
+      List.of("awaited", "interrupted", "endless")
+          .forEach(job -> application.await("running " + job));
       log = application.stop();
     }
     String prefix = Coordination.of(store, "long", "default").prefix() + "shedlock/";
@@ -252,7 +252,13 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
           List.of("ahead clock 1.0", "corrupt error 1.0"),
           registry.find("holdfast.jobs.skipped").counters().stream()
               .filter(one -> one.count() > 0)
-              .map(one -> one.getId().getTag("name") + " " + one.getId().getTag("reason") + " " + one.count())
+              .map(
+                  one ->
+                      one.getId().getTag("name")
+                          + " "
+                          + one.getId().getTag("reason")
+                          + " "
+                          + one.count())
               .sorted()
               .toList());
     } finally {
