@@ -113,7 +113,8 @@ record ConnectionSettings(Config config, String name) {
         application,
         profiles.isEmpty() ? List.of(CoordinationKeys.DEFAULT_PROFILE) : profiles,
         false,
-        false);
+        false,
+        text("config.instance").orElse(""));
   }
 
   /** MicroProfile Config has no method for them, and Quarkus chooses one by its launch mode. */
