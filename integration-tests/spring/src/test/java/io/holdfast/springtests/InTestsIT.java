@@ -31,14 +31,15 @@ class InTestsIT extends WithStore {
             "test"));
     change("db.url=production");
     // JUnit runs a test with a timeout on a thread of its own.
-    CompletableFuture.runAsync(this::start, task -> new Thread(task).start()).join();
+    CompletableFuture.runAsync(() -> start(Complete.class), task -> new Thread(task).start())
+        .join();
     assertEquals("test", property("db.url"));
     assertEquals(Map.of(), context.getBeansOfType(HoldfastConfig.class));
     assertTrue(bean(Locks.class).lock("report").tryAcquire().isPresent());
     assertTrue(bean(Locks.class).lock("report").tryAcquire().isEmpty());
 
     arguments.add("--holdfast.config.in-tests=enabled");
-    start();
+    start(Complete.class);
     assertEquals("production", property("db.url"));
     assertEquals(Set.of("holdfastLocks"), context.getBeansOfType(Locks.class).keySet());
   }
