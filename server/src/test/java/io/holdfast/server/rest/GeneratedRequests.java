@@ -124,6 +124,7 @@ final class GeneratedRequests {
       case "id" -> isFor("lease") ? anyOf("8", "9") : isFor("join") ? "ab" : "";
       case "lease" -> isFor("lock|election|join") ? "7" : "";
       case "ttl" -> "9000";
+      case "durationmillis" -> isFor("temporary") ? "3600000" : "";
       case "revision" -> isFor("history.*rollback|planrollback") ? anyOf("1", "5", "20") : "";
       case "limit" -> isFor("^(get|head) .*/changes") ? "" : "1000";
       case "message" -> isFor("reject") ? "no" : "";

@@ -352,7 +352,8 @@ final class SampleRequests {
   /** Publishes the draft named temporary anew, and returns a request that names it. */
   private String temporaryOfRoot() throws Exception {
     String named = "{\"name\":\"temporary\"}";
-    doors.ask("/v3/holdfast/rollout/canceldeadline", named, tokenOf("root"));
+    // An earlier one must lose its deadline before it can be replaced.
+    doors.byAddress("POST", "/api/v1/rollouts/temporary/cancel-deadline", "", tokenOf("root"));
     doors.ask("/v3/holdfast/rollout/createtemporary", temporaryDraft("temporary"), tokenOf("root"));
     doors.ask("/v3/holdfast/rollout/start", named, tokenOf("root"));
     return named;
