@@ -196,6 +196,10 @@ await play({
     await lookAtBothSizes('restart-required');
 
     await announce(['workers']);
+    await open('history-of/config/pump');
+    await see('2 instances wait for a restart');
+    await button('Restart waiting instances').waitFor();
+    await lookAtBothSizes('history-waiting');
     await open('instances/config/pump');
     await see('Restart required for');
     await lookAtBothSizes('instances-waiting');

@@ -23,6 +23,7 @@ import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Previewer;
+import io.holdfast.server.cli.plan.RestartAdvice;
 import io.holdfast.server.cli.plan.RevealHint;
 import java.util.List;
 import java.util.Map;
@@ -124,6 +125,7 @@ final class ConfigRollbackCommand implements Callable<Integer> {
       }
     }
     print(rollback, written, null);
+    RestartAdvice.afterWrite(rollback.plan(), options.layer()).ifPresent(store::complain);
     return 0;
   }
 

@@ -37,7 +37,7 @@ public final class RestartAdvice {
     if (Layer.of(key).isEmpty()) {
       return Optional.empty();
     }
-    return afterWrite(
+    return planned(
         Layer.of(key).orElseThrow().prefix(),
         () -> {
           KeyChange reverse =
@@ -54,7 +54,7 @@ public final class RestartAdvice {
 
   /** Returns the advice for a draft that was published at once. */
   public static Optional<String> afterRollout(Rollouts all, Rollout done) {
-    return afterWrite(
+    return planned(
         layerOf(done), () -> all.plan(done.name() + "@" + done.draft().id(), Plan.Options.DEFAULT));
   }
 
@@ -77,10 +77,15 @@ public final class RestartAdvice {
     return layers.size() == 1 ? layers.get(0) : done.draft().target();
   }
 
-  private static Optional<String> afterWrite(String layer, Supplier<Plan> plan) {
+  /** Returns the advice for a plan that was written to a layer. */
+  public static Optional<String> afterWrite(Plan plan, String layer) {
+    return finding(plan)
+        .map(text -> text + "restart the instances to apply this change: " + command(layer));
+  }
+
+  private static Optional<String> planned(String layer, Supplier<Plan> plan) {
     try {
-      return finding(plan.get())
-          .map(text -> text + "restart the instances to apply this change: " + command(layer));
+      return afterWrite(plan.get(), layer);
     } catch (HoldfastException noPlan) {
       // The write has succeeded. etcd has no plans, and a writer need not have read permission.
       return Optional.empty();

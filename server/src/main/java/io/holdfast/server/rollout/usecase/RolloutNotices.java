@@ -174,12 +174,18 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             names,
             rollout.draft().message(),
             // The reason can name the instances and keys of other applications.
-            isTarget && !FURTHER_EVENTS.contains(event) ? ownWords(rollout.reason()) : "",
+            isTarget && !FURTHER_EVENTS.contains(event) ? detailOf(rollout) : "",
             // The record does not have the time of an approval.
             approved ? 0 : rollout.updatedMillis(),
             "rollout/" + rollout.title() + "@" + rollout.draft().id(),
             approved ? rollout.draft().approver() : "",
             rollout.skippedApproval().filter(any -> !approved)));
+  }
+
+  private static String detailOf(Rollout rollout) {
+    return rollout.run().restartsAfterWrite() && rollout.isRestarting()
+        ? "the values are stored, and the instances get them as they are restarted"
+        : ownWords(rollout.reason());
   }
 
   private static String ownWords(String reason) {

@@ -2,7 +2,7 @@
 import {describe, encryptionBadge, isReadable} from './catalog.js';
 import {coordinationTab} from './coordination.js';
 import {address, ask, bar, element, field, input, note} from './dom.js';
-import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportScopes, reportsNote} from './instances.js';
+import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportScopes, reportsNote, restartBanner} from './instances.js';
 import {textTab} from './lines.js';
 import {livePart} from './live.js';
 import {addressOf, concerns, folderOf, layerOf, placeOf, placeOfReport, readSchemas} from './places.js';
@@ -42,6 +42,7 @@ export const APPLICATION_PAGES = Object.fromEntries(Object.entries(TABS).map(([p
     const lists = [...schemas.map(schema => schema.place), ...(read?.reports ?? []).map(placeOfReport)].filter(one => folderOf(one) === folderOf(place) && isReadable(one));
     const profiles = [...new Set(['', place.profile, ...known, ...lists.map(({profile}) => profile)])].sort();
     return [heading(page, place, profiles, encryption, protections), render !== rolloutsTab && rolloutBanner(place, signal),
+      render === historyTab && restartBanner(place, signal),
       await render(place, signal, profiles, filter, protections)];
   },
 }]));

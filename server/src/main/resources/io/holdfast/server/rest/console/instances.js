@@ -1,6 +1,7 @@
 // The running instances, in the states that the member gives them.
 import * as api from './api.js';
-import {badge, bar, element, note, time} from './dom.js';
+import {badge, bar, count, element, fill, note, time} from './dom.js';
+import {livePart} from './live.js';
 import {layerOf, placeOfReport} from './places.js';
 import {restartButtons} from './restart.js';
 import {mayRead, rights} from './rights.js';
@@ -61,10 +62,24 @@ export function currentBadge(instances) {
 export const instanceSorting = onChange =>
   new Sorting({Instance: one => one.name, State: one => one.state, Revision: one => one.revision, Since: one => one.since}, onChange);
 
+const waitsForRestart = ({state}) => state === 'restart-required' || state === 'last-good-start';
+
 function restartBar(instances) {
-  const waiting = instances.filter(({state}) => state === 'restart-required' || state === 'last-good-start');
-  const buttons = restartButtons(waiting.map(one => layerOf(placeOfReport(one))));
+  const buttons = restartButtons(instances.filter(waitsForRestart).map(one => layerOf(placeOfReport(one))));
   return buttons.length > 0 && bar(buttons);
+}
+
+/** Says that an undo is not in effect yet. */
+export function restartBanner(place, signal) {
+  const part = livePart(signal, key => key.startsWith(`${REPORTS}${place.application}/`), async () => {
+    const reports = (await readReports(place.application))?.reports ?? [];
+    const waiting = reports.filter(one => waitsForRestart(one) && one.layers.includes(layerOf(place)));
+    return waiting.length > 0 && [
+      element('p', {class: 'notice warn'}, `${count(waiting.length, 'instance waits', 'instances wait')} for a restart to get the stored values.`),
+      restartBar(waiting)];
+  });
+  fill(part);
+  return part;
 }
 
 export const instanceTable = (name, instances, sorting) => [
