@@ -100,6 +100,17 @@ public interface History {
    */
   Rollback planRollback(Scope scope, long revision, boolean layerOnly, boolean reveal);
 
+  /**
+   * Returns the writes that undo one revision, without applying them. Keys that have changed again
+   * since are left out, and named in the plan's notes.
+   *
+   * @param reveal whether the plan includes the values of secrets; the steps always do
+   */
+  default Rollback planUndo(Scope scope, long revision, boolean reveal) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, getClass().getName() + " cannot undo a single revision");
+  }
+
   /** Like {@link #purge(String, String, boolean)} with a compaction, but returns no report. */
   void purge(String prefix, String application);
 

@@ -14,6 +14,7 @@ import io.holdfast.api.holdfastpb.HistoryScope;
 import io.holdfast.api.holdfastpb.RollbackRequest;
 import io.holdfast.api.holdfastpb.RollbackResponse;
 import io.holdfast.api.holdfastpb.RollbackStep;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.History;
 import io.holdfast.driver.admin.Plan;
@@ -75,8 +76,32 @@ final class StoreHistory implements History {
             .setLayerOnly(layerOnly)
             .setReveal(reveal)
             .build();
+    return rollback(
+        calls.read("history.planRollback", HistoryGrpc.getPlanRollbackMethod(), request));
+  }
+
+  @Override
+  public Rollback planUndo(Scope scope, long revision, boolean reveal) {
+    RollbackRequest request =
+        RollbackRequest.newBuilder()
+            .setScope(scope(scope))
+            .setRevision(revision)
+            .setUndo(true)
+            .setKeepLaterChanges(true)
+            .setReveal(reveal)
+            .build();
     RollbackResponse found =
-        calls.read("history.planRollback", HistoryGrpc.getPlanRollbackMethod(), request);
+        calls.read("history.planUndo", HistoryGrpc.getPlanRollbackMethod(), request);
+    // An earlier release ignores the field, and plans a rollback to that revision.
+    if (!found.getUndo()) {
+      throw new HoldfastException(
+          ErrorState.NOT_SUPPORTED,
+          "the member runs an earlier release, which cannot undo a single revision; upgrade it");
+    }
+    return rollback(found);
+  }
+
+  private static Rollback rollback(RollbackResponse found) {
     return new Rollback(
         found.getStepsList().stream().map(StoreHistory::step).toList(),
         unlessEmpty(found.getConflicts()),

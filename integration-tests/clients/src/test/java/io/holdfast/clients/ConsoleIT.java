@@ -133,6 +133,11 @@ class ConsoleIT {
   }
 
   @Test
+  void someoneOnCallFindsARolloutAndUndoesIt() {
+    visit("activity");
+  }
+
+  @Test
   void itWorksUnderAPathPrefixBehindNginx(@TempDir Path folder) throws Exception {
     assumeTrue(Needs.programs("nginx"));
     try (Nginx proxy = Nginx.start(folder, proxyPort, memberAddress())) {

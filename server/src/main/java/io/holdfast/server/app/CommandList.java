@@ -20,6 +20,7 @@ final class CommandList {
           new Section(
               "Configuration",
               "application",
+              "activity",
               "edit",
               "diff",
               "import",

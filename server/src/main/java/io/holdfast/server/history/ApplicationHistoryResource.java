@@ -151,7 +151,7 @@ public class ApplicationHistoryResource {
         .build();
   }
 
-  private static ApplicationChange entry(HistoryEntry entry) {
+  static ApplicationChange entry(HistoryEntry entry) {
     return new ApplicationChange(
         entry.getRevision(),
         entry.getTimeMillis() == 0 ? null : Instant.ofEpochMilli(entry.getTimeMillis()).toString(),

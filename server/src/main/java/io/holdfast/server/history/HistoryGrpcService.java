@@ -52,7 +52,7 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
   @Override
   public void list(HistoryListRequest request, StreamObserver<HistoryListResponse> observer) {
     long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
-    int limit = request.getLimit() <= 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
+    int limit = limitOf(request.getLimit());
     Answers.send(
         observer,
         () -> {
@@ -77,7 +77,12 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
               CompletableFuture.completedStage(null),
               reader ->
                   request.getUndo()
-                      ? Restoration.undo(reader, scope, request.getRevision(), request.getReveal())
+                      ? Restoration.undo(
+                          reader,
+                          scope,
+                          request.getRevision(),
+                          request.getKeepLaterChanges(),
+                          request.getReveal())
                       : Restoration.rollBack(
                           reader,
                           scope,
@@ -88,7 +93,8 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
         (header, plan) -> plan.setHeader(header).build());
   }
 
-  private <T> CompletionStage<Response<T>> read(
+  /** Runs work for the caller of the current call. */
+  <T> CompletionStage<Response<T>> read(
       CompletionStage<Void> ready, Function<HistoryReader, T> work) {
     Caller caller = Credential.current().caller();
     Optional<ResponseMemory> memory = CallMemory.ofResponse();
@@ -134,6 +140,11 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
         (header, nothing) -> HistoryChangeResponse.newBuilder().setHeader(header).build());
   }
 
+  /** The size of a page. */
+  static int limitOf(int requested) {
+    return requested <= 0 ? DEFAULT_LIMIT : Math.min(requested, LIMIT_MAX);
+  }
+
   private static Scope scope(HistoryScope given) {
     return scope(given.getPrefix(), given.getApplication(), given.getProfile());
   }
@@ -159,7 +170,7 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
     return prefix;
   }
 
-  private static RuntimeException invalid(String problem) {
+  static RuntimeException invalid(String problem) {
     return Failures.withoutTrace(Status.INVALID_ARGUMENT.withDescription("holdfast: " + problem));
   }
 }

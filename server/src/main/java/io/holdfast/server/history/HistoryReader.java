@@ -70,6 +70,10 @@ final class HistoryReader {
     return store;
   }
 
+  Caller caller() {
+    return caller;
+  }
+
   UndoTable table() {
     return table;
   }
@@ -156,8 +160,7 @@ final class HistoryReader {
     table.forEachEntry(
         Key.of(layer),
         entry -> {
-          if (entry.firstRevision() <= store.revision()
-              && entry.lastRevision() > hiddenUntil(layer)) {
+          if (isVisible(layer, entry)) {
             WorkMeter.hold(ENTRY_BYTES + 2L * entry.annotation().message().length());
             entries.add(entry);
           }
@@ -166,17 +169,24 @@ final class HistoryReader {
     return entries;
   }
 
+  /** Whether an entry is published, and no change of tenant hides it. */
+  boolean isVisible(String layer, UndoEntry entry) {
+    return entry.firstRevision() <= store.revision() && entry.lastRevision() > hiddenUntil(layer);
+  }
+
+  /** The revision under which an entry is listed. */
+  long revisionOf(UndoEntry entry) {
+    return Math.min(entry.lastRevision(), store.revision());
+  }
+
   /** By revision, the changes to the declarations of the applications that the caller may read. */
   Map<Long, List<DeclarationChanges>> declarationsOf(Scope scope) {
     Map<Long, List<DeclarationChanges>> found = new HashMap<>();
-    PinnedView view = new PinnedView(versions, store.revision(), bytes -> {});
     for (ApplicationKeys owner : scope.keys().owners()) {
       Key layer = DeclarationChanges.layerOf(owner);
-      long hiddenUntil = hiddenUntil(owner.target());
       if (owner.equals(scope.keys()) || mayRead(owner.target())) {
         for (UndoEntry entry : WorkMeter.part(() -> entriesOf(layer.toString()))) {
-          DeclarationChanges.of(table, view, layer, entry)
-              .filter(any -> entry.firstRevision() > hiddenUntil)
+          declarationsIn(owner, entry)
               .ifPresent(
                   one ->
                       found
@@ -186,6 +196,13 @@ final class HistoryReader {
       }
     }
     return found;
+  }
+
+  /** What an entry in the folder of an application's schemas has declared. */
+  Optional<DeclarationChanges> declarationsIn(ApplicationKeys owner, UndoEntry entry) {
+    PinnedView view = new PinnedView(versions, store.revision(), bytes -> {});
+    return DeclarationChanges.of(table, view, DeclarationChanges.layerOf(owner), entry)
+        .filter(any -> entry.firstRevision() > hiddenUntil(owner.target()));
   }
 
   /** To be asked after the layer's entries were read, as they may be evicted meanwhile. */

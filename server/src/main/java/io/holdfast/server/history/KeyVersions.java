@@ -38,6 +38,12 @@ final class KeyVersions {
     }
   }
 
+  /** Creates a copy, which shares the values. */
+  KeyVersions(KeyVersions other) {
+    WorkMeter.hold(BYTES_PER_KEY * other.versions.size());
+    versions.putAll(other.versions);
+  }
+
   /**
    * Returns a layer to its state before an entry, which must be the newest that is not yet undone.
    *

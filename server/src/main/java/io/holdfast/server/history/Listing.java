@@ -32,7 +32,7 @@ final class Listing {
   private static final long PAGE_COMPARED_BYTES = 32 << 20;
 
   /** A decoded message takes about this many times its size on the wire. */
-  private static final long HEAP_FACTOR = 4;
+  static final long HEAP_FACTOR = 4;
 
   private final HistoryReader reader;
   private final Scope scope;
@@ -40,12 +40,18 @@ final class Listing {
   private final NavigableSet<String> layers = new TreeSet<>();
 
   /** What is a secret now, or in a newer entry, is masked in the older ones too. */
-  private final Set<String> secrets = new HashSet<>();
+  private final Set<String> secrets;
 
   private long pageBytes;
   private long comparedBytes;
 
   Listing(HistoryReader reader, Scope scope, boolean reveal) {
+    this(reader, scope, reveal, new HashSet<>());
+  }
+
+  /** Creates a listing that continues another one, whose names of secrets it adds to. */
+  Listing(HistoryReader reader, Scope scope, boolean reveal, Set<String> secrets) {
+    this.secrets = secrets;
     this.reader = reader;
     this.scope = scope;
     this.reveal = reveal;
@@ -64,9 +70,7 @@ final class Listing {
       reader.note("the layers of profiles that you may not read are left out");
     }
     KeyVersions state = new KeyVersions(reader.store(), layers);
-    if (!reveal) {
-      WorkMeter.part(() -> noteSecrets(reader.plan(scope, new TreeMap<>(), state.values(), false)));
-    }
+    notePresentSecrets(state);
     HistoryListResponse.Builder page = HistoryListResponse.newBuilder();
     Map<Long, List<DeclarationChanges>> declarations = reader.declarationsOf(scope);
     SortedMap<Long, Map<String, UndoEntry>> changes = byRevision();
@@ -77,15 +81,13 @@ final class Listing {
         change
             .getValue()
             .forEach((layer, one) -> state.undo(reader.table(), layer, one, key -> {}));
-      } else if (page.getEntriesCount() == limit
-          || pageBytes > PAGE_BYTES
-          || comparedBytes > PAGE_COMPARED_BYTES) {
+      } else if (page.getEntriesCount() == limit || isFull(pageBytes, comparedBytes)) {
         return page.setBefore(revision + 1).addAllNotes(reader.notes());
       } else {
         Optional<HistoryEntry> entry =
             change.getValue().isEmpty()
                 ? Optional.empty()
-                : undo(state, revision, change.getValue());
+                : undo(state, revision, change.getValue(), new TreeSet<>());
         for (DeclarationChanges declared : declarations.getOrDefault(revision, List.of())) {
           entry = Optional.of(with(entry, declared));
         }
@@ -114,7 +116,8 @@ final class Listing {
     KeyVersions state = new KeyVersions(reader.store(), layers);
     for (Map.Entry<Long, Map<String, UndoEntry>> change : byRevision().entrySet()) {
       if (change.getKey() == revision) {
-        return undo(state, revision, change.getValue()).isPresent() || !reader.notes().isEmpty();
+        return undo(state, revision, change.getValue(), new TreeSet<>()).isPresent()
+            || !reader.notes().isEmpty();
       } else if (change.getKey() < revision) {
         break;
       }
@@ -123,22 +126,69 @@ final class Listing {
     return true;
   }
 
+  /** One revision, with its record in the undo log and what has become of its keys. */
+  record Change(HistoryEntry entry, UndoEntry write, ChangeStatus status) {}
+
+  /** Describes one revision, unless the history leaves it out. Use instead of a page. */
+  Optional<Change> changeAt(long revision) {
+    layers.addAll(reader.layersReaching(scope));
+    SortedMap<Long, Map<String, UndoEntry>> changes = byRevision();
+    Map<String, UndoEntry> entries = changes.get(revision);
+    if (entries == null) {
+      return Optional.empty();
+    }
+    KeyVersions present = new KeyVersions(reader.store(), layers);
+    notePresentSecrets(present);
+    KeyVersions after = new KeyVersions(present);
+    for (Map<String, UndoEntry> later : changes.headMap(revision).values()) {
+      later.forEach((layer, one) -> after.undo(reader.table(), layer, one, key -> {}));
+    }
+    KeyVersions before = new KeyVersions(after);
+    NavigableSet<Octets> keys = new TreeSet<>();
+    UndoEntry write = entries.values().iterator().next();
+    return undo(before, revision, entries, keys)
+        .map(
+            one ->
+                new Change(
+                    one, write, ChangeStatus.of(write, layers, keys, before, after, present)));
+  }
+
+  /** What this listing has compared so far. */
+  long comparedBytes() {
+    return comparedBytes;
+  }
+
+  /** Whether a page ends after entries of this size, for which so much was compared. */
+  static boolean isFull(long pageBytes, long comparedBytes) {
+    return pageBytes > PAGE_BYTES || comparedBytes > PAGE_COMPARED_BYTES;
+  }
+
+  private void notePresentSecrets(KeyVersions state) {
+    if (!reveal) {
+      WorkMeter.part(() -> noteSecrets(reader.plan(scope, new TreeMap<>(), state.values(), false)));
+    }
+  }
+
   /** The entries of each layer, the newest revision first. */
   private SortedMap<Long, Map<String, UndoEntry>> byRevision() {
     SortedMap<Long, Map<String, UndoEntry>> changes = new TreeMap<>(Comparator.reverseOrder());
     for (String layer : layers) {
       for (UndoEntry entry : reader.entriesOf(layer)) {
-        long revision = Math.min(entry.lastRevision(), reader.store().revision());
-        changes.computeIfAbsent(revision, first -> new TreeMap<>()).put(layer, entry);
+        changes
+            .computeIfAbsent(reader.revisionOf(entry), first -> new TreeMap<>())
+            .put(layer, entry);
       }
     }
     return changes;
   }
 
-  /** Undoes one revision, and describes it if it concerns the scope. */
+  /**
+   * Undoes one revision, and describes it if it concerns the scope.
+   *
+   * @param keys receives those that it changed
+   */
   private Optional<HistoryEntry> undo(
-      KeyVersions state, long revision, Map<String, UndoEntry> entries) {
-    NavigableSet<Octets> keys = new TreeSet<>();
+      KeyVersions state, long revision, Map<String, UndoEntry> entries, SortedSet<Octets> keys) {
     long held = WorkMeter.heldBytes();
     long[] stateBytes = {0};
     Optional<HistoryEntry> entry =
@@ -222,15 +272,10 @@ final class Listing {
   }
 
   /** The origin describes the declarations, because clients of every release show it. */
-  private HistoryEntry with(Optional<HistoryEntry> known, DeclarationChanges declared) {
-    Plan.Application unchanged =
-        new Plan.Application(
-            scope.root(), scope.application(), Optional.empty(), List.of(), List.of());
-    Map<String, UndoEntry> write = Map.of(scope.keys().target(), declared.entry());
+  HistoryEntry with(Optional<HistoryEntry> known, DeclarationChanges declared) {
     HistoryEntry.Builder entry =
         known
-            .orElseGet(
-                () -> entry(declared.entry().firstRevision(), write, new TreeSet<>(), unchanged))
+            .orElseGet(() -> withoutProperties(scope.keys().target(), declared.entry()))
             .toBuilder();
     declared.changes().stream()
         .limit(KEYS_MAX - entry.getKeysCount())
@@ -239,6 +284,14 @@ final class Listing {
         .setOrigin(
             (entry.getOrigin().isEmpty() ? "" : entry.getOrigin() + "; ") + declared.summary())
         .build();
+  }
+
+  /** Says only who wrote a layer, when and why. */
+  HistoryEntry withoutProperties(String layer, UndoEntry write) {
+    Plan.Application unchanged =
+        new Plan.Application(
+            scope.root(), scope.application(), Optional.empty(), List.of(), List.of());
+    return entry(write.firstRevision(), Map.of(layer, write), new TreeSet<>(), unchanged);
   }
 
   private static HistoryEntry entry(

@@ -64,14 +64,18 @@ final class Restoration {
     return new Restoration(reader, scope, revision).plan(layerOnly, reveal);
   }
 
-  /** Takes back what one revision did to the layers that the scope reads, also the shared ones. */
+  /**
+   * Takes back what one revision did to the layers that the scope reads, also the shared ones.
+   *
+   * @param keepLater whether to leave out the keys that have changed again
+   */
   static RollbackResponse.Builder undo(
-      HistoryReader reader, Scope scope, long revision, boolean reveal) {
+      HistoryReader reader, Scope scope, long revision, boolean keepLater, boolean reveal) {
     reader.checkReadable(scope.layer());
-    return new Restoration(reader, scope, revision).planUndo(reveal);
+    return new Restoration(reader, scope, revision).planUndo(keepLater, reveal).setUndo(true);
   }
 
-  private RollbackResponse.Builder planUndo(boolean reveal) {
+  private RollbackResponse.Builder planUndo(boolean keepLater, boolean reveal) {
     SortedMap<Octets, StoredValue> earlier = new TreeMap<>(now);
     SortedMap<Octets, StoredValue> later = new TreeMap<>(now);
     for (String layer : undoableLayers()) {
@@ -88,22 +92,30 @@ final class Restoration {
     writes
         .keySet()
         .removeIf(key -> since.containsKey(key) && isSame(since.get(key), writes.get(key)));
+    List<Octets> changedLater =
+        writes.keySet().stream()
+            .filter(
+                key ->
+                    since.containsKey(key)
+                        && !isSame(since.get(key), Optional.ofNullable(now.get(key))))
+            .toList();
+    if (keepLater && !changedLater.isEmpty()) {
+      changedLater.forEach(writes::remove);
+      reader.note("changed again later, and therefore not restored: " + named(changedLater));
+    }
     SortedMap<Octets, StoredValue> target = new TreeMap<>(now);
     writes.forEach((key, value) -> target.compute(key, (same, former) -> value.orElse(null)));
     RollbackResponse.Builder response =
         response(writes.isEmpty() ? List.of() : List.of(writes), back, target, reveal)
             .clearConflicts()
             .setLayersChangedLater(true);
-    writes.keySet().stream()
-        .filter(
-            key ->
-                since.containsKey(key)
-                    && !isSame(since.get(key), Optional.ofNullable(now.get(key))))
+    changedLater.stream()
+        .filter(writes::containsKey)
         .forEach(key -> response.addKeysChangedLater(ByteString.copyFrom(key.toByteArray())));
     return response;
   }
 
-  private static boolean isSame(Optional<StoredValue> one, Optional<StoredValue> other) {
+  static boolean isSame(Optional<StoredValue> one, Optional<StoredValue> other) {
     return one.isPresent() && other.isPresent()
         ? one.get().sameAs(other.get())
         : one.isEmpty() && other.isEmpty();

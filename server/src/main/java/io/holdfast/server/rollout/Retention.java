@@ -5,7 +5,9 @@ import java.util.List;
 
 /** Bounds what drafts and ended rollouts take in the store. */
 public final class Retention {
-  private static final int ENDED_PER_SCOPE_MAX = 20;
+  /** How many ended rollouts an environment keeps. */
+  public static final int ENDED_PER_SCOPE_MAX = 20;
+
   private static final int RECORDS_PER_AUTHOR_MAX = 1_000;
   private static final long BYTES_PER_AUTHOR_MAX = 128 << 20;
 

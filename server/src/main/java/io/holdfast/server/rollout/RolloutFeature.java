@@ -18,6 +18,7 @@ import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ApplicationRecords;
 import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.Notice;
+import io.holdfast.server.member.usecase.RolloutActivity;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.rollout.api.AlertsGrpcService;
@@ -56,6 +57,7 @@ public final class RolloutFeature implements GrpcFeature {
     context.add(RolloutUseCases.class, rollouts);
     context.add(DraftService.class, rollouts.shared());
     context.add(ApplicationDeletion.Part.class, rollouts.deletion());
+    context.add(RolloutActivity.class, rollouts.activity());
     context.add(ApplicationRecords.class, rollouts.records());
     context.add(Notice.Source.class, rollouts.notices());
     context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));

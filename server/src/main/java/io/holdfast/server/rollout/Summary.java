@@ -20,7 +20,8 @@ public record Summary(
     boolean paused,
     boolean restart,
     boolean restarting,
-    long updatedMillis) {
+    long updatedMillis,
+    long startedMillis) {
   public static final Comparator<Summary> NEWEST_FIRST =
       Comparator.comparingLong(Summary::modRevision).reversed();
 
@@ -41,7 +42,8 @@ public record Summary(
         one.run().paused(),
         one.run().options().restart(),
         one.isRestarting(),
-        one.updatedMillis());
+        one.updatedMillis(),
+        one.start().millis());
   }
 
   /** Includes all that its changes can reach. It does not tell the profiles of its target apart. */

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -162,6 +163,11 @@ public final class LiveMember implements AutoCloseable {
 
   /** Starts one whose wall clock a test can put forward. */
   public static LiveMember startAhead(Path directory, AtomicLong millis) throws Exception {
+    return startWithClock(directory, () -> System.currentTimeMillis() + millis.get());
+  }
+
+  /** Starts one whose wall clock a test sets. */
+  public static LiveMember startWithClock(Path directory, LongSupplier millis) throws Exception {
     return new LiveMember(
         directory,
         REQUEST_BYTES_MAX,
@@ -171,7 +177,7 @@ public final class LiveMember implements AutoCloseable {
         new MachineEnvironment(PeerSecurity.plaintext()) {
           @Override
           public long wallMillis() {
-            return super.wallMillis() + millis.get();
+            return millis.getAsLong();
           }
         });
   }

@@ -120,6 +120,8 @@ class SameRightsTest {
           "/api/v1/promotions",
           // CoordinationStateTest covers who sees locks and services.
           "/api/v1/application-coordination",
+          // ActivityTest covers the list of all applications.
+          "/api/v1/activity",
           // HistoryCommandsTest covers these two.
           "/api/v1/application-history",
           "/api/v1/application-history/rollback",

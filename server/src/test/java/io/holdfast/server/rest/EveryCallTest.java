@@ -10,6 +10,7 @@ import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.LeaseGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
+import io.holdfast.api.holdfastpb.ActivityGrpc;
 import io.holdfast.api.holdfastpb.AlertsGrpc;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
 import io.holdfast.api.holdfastpb.AuditGrpc;
@@ -81,6 +82,7 @@ class EveryCallTest {
           AlertsGrpc.getServiceDescriptor(),
           StartsGrpc.getServiceDescriptor(),
           HistoryGrpc.getServiceDescriptor(),
+          ActivityGrpc.getServiceDescriptor(),
           ApplicationsGrpc.getServiceDescriptor(),
           ErasureGrpc.getServiceDescriptor(),
           AuthGrpc.getServiceDescriptor());

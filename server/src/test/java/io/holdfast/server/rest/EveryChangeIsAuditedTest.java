@@ -56,7 +56,7 @@ class EveryChangeIsAuditedTest {
               + "|Roles/Get|Tenants/List|Encryption/(Status|Ranges)|Schemas/(List|Check|CheckVersion|Properties|Plan|Layers|Instances)"
               + "|Rollouts/(Get|List|Diff|Plan|Overlay|ListApprovalRules)"
               + "|Previews/(Preview|PreviewInParts)|Alerts/List|History/(List|PlanRollback)"
-              + "|Applications/(Describe|List|Coordination)"
+              + "|Activity/List|Applications/(Describe|List|Coordination)"
               + "|Auth/(AuthStatus|Authenticate|UserGet|UserList|RoleGet|RoleList)");
 
   private static final Pattern READING_RESOURCES =

@@ -250,6 +250,7 @@ final class SampleRequests {
     String own = "{\"prefix\":\"own/config/\",\"application\":\"none\"}";
     add("holdfastpb.History", "{\"scope\":" + own + "}", "List");
     add("holdfastpb.History", "{\"scope\":" + own + ",\"revision\":1}", "PlanRollback");
+    add("holdfastpb.Activity", "{}", "List");
     add("holdfastpb.History", own, "Purge");
     add("holdfastpb.History", "{\"prefix\":\"none/\"}", "Record");
   }
@@ -463,6 +464,7 @@ final class SampleRequests {
             "DELETE /api/v1/schemas?target=own/",
             "GET /api/v1/schemas/violations",
             "GET /api/v1/properties?application=own&prefix=",
+            "GET /api/v1/activity",
             "GET /api/v1/application-history?application=none&prefix=own/config/",
             "GET /api/v1/application-history/rollback?application=none&prefix=own/config/&revision=1",
             "GET /api/v1/rights",

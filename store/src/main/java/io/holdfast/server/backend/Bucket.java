@@ -30,4 +30,7 @@ public interface Bucket {
 
   /** The same for the records whose keys have a prefix, until the visitor returns false. */
   void scanPrefix(byte[] prefix, BiPredicate<byte[], byte[]> visitor);
+
+  /** The same in descending order, from one key down to another; both are included. */
+  void scanBackward(byte[] highest, byte[] lowest, BiPredicate<byte[], byte[]> visitor);
 }

@@ -77,4 +77,9 @@ final class ByteBucket extends CheckedMap<byte[]> implements Bucket {
                 && visitor.test(key, value);
     scan(prefix, within);
   }
+
+  @Override
+  public void scanBackward(byte[] highest, byte[] lowest, BiPredicate<byte[], byte[]> visitor) {
+    scan(highest, lowest, true, visitor::test);
+  }
 }

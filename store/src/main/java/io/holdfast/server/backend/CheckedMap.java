@@ -16,7 +16,7 @@ import org.h2.mvstore.type.DataType;
  * @param <K> the key type
  */
 abstract class CheckedMap<K> {
-  /** Told of records in ascending order. */
+  /** Receives the records of a scan. */
   interface Visitor<K> {
     /**
      * @return whether to go on
@@ -113,9 +113,14 @@ abstract class CheckedMap<K> {
 
   /** Visits the records of this moment's version, which stays readable for as long as it takes. */
   final void scan(K from, Visitor<K> visitor) {
+    scan(from, null, false, visitor);
+  }
+
+  /** The same up to and including a key, in either direction. */
+  final void scan(K from, K to, boolean descending, Visitor<K> visitor) {
     MVStore.TxCounter pin = store.registerVersionUsage();
     try {
-      visit(map.getRoot(), from, null, visitor);
+      visit(map.getRoot(), from, to, descending, visitor);
     } finally {
       store.deregisterVersionUsage(pin);
     }
@@ -207,8 +212,9 @@ abstract class CheckedMap<K> {
     }
   }
 
-  private void visit(RootReference<K, StoredValue> root, K from, K to, Visitor<K> visitor) {
-    Cursor<K, StoredValue> cursor = readPage(() -> map.cursor(root, from, to, false));
+  private void visit(
+      RootReference<K, StoredValue> root, K from, K to, boolean descending, Visitor<K> visitor) {
+    Cursor<K, StoredValue> cursor = readPage(() -> map.cursor(root, from, to, descending));
     while (hasNext(cursor)) {
       K key = readPage(cursor::next);
       if (!visitor.visit(key, checked(key, cursor.getValue()))) {

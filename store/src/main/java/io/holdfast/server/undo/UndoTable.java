@@ -16,8 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -151,6 +153,39 @@ public final class UndoTable {
     return layers;
   }
 
+  /**
+   * What is known of a layer without reading its entries.
+   *
+   * @param lastRevision that of its newest entry; 0 if it has none
+   * @param evicted whether entries of this layer were evicted or purged
+   */
+  public record Overview(Key layer, long lastRevision, boolean evicted) {}
+
+  /** Visits each layer that has changed, and the base layer of each application that has. */
+  public void forEachLayer(Consumer<Overview> visitor) {
+    Set<Key> visited = new HashSet<>();
+    forEach(
+        LEDGER,
+        NO_NAME,
+        (layer, record) -> {
+          Ledger ledger = Ledger.decode(layer, record);
+          visited.add(layer);
+          visitor.accept(
+              new Overview(
+                  layer,
+                  ledger.entries == 0 ? 0 : ledger.newestLast,
+                  ledger.floor >= ledger.created));
+        });
+    forEach(
+        APPLICATION,
+        NO_NAME,
+        (layer, floor) -> {
+          if (!visited.contains(layer)) {
+            visitor.accept(new Overview(layer, 0, false));
+          }
+        });
+  }
+
   /** The layers whose values have changed at or after a revision. */
   public List<Key> layersChangedSince(long revision) {
     List<Key> layers = new ArrayList<>();
@@ -216,6 +251,16 @@ public final class UndoTable {
           visitor.accept(decodeEntry(key, record));
           return true;
         });
+  }
+
+  /**
+   * Visits those that began up to a revision, the newest first, until the visitor returns false.
+   */
+  public void forEachEntryBackward(Key layer, long revision, Predicate<UndoEntry> visitor) {
+    bucket.scanBackward(
+        key(ENTRY, layer, Math.max(0, revision)),
+        key(ENTRY, layer, 0),
+        (key, record) -> visitor.test(decodeEntry(key, record)));
   }
 
   /** Visits the keys of an entry, by their names within the layer. */

@@ -12,6 +12,8 @@ import java.util.regex.Pattern;
 public final class Quantity {
   private static final Pattern SIZE = Pattern.compile("([0-9]{1,18})([kmgt]?)(i?b)?");
   private static final Pattern DATE = Pattern.compile("[0-9]{4}-");
+  private static final Pattern WITHOUT_OFFSET =
+      Pattern.compile("([0-9]{4}-[0-9]{2}-[0-9]{2}[T ])?[0-9]{1,2}:[0-9]{2}(:[0-9.]+)?");
   private static final String UNITS = "kmgt";
 
   private Quantity() {}
@@ -41,6 +43,12 @@ public final class Quantity {
    * @throws IllegalArgumentException for anything else, with what to write
    */
   public static Instant moment(String text, Instant now) {
+    if (WITHOUT_OFFSET.matcher(text).matches()) {
+      throw new IllegalArgumentException(
+          text
+              + " has no time zone; give the date, the time and Z or an offset, as in"
+              + " 2026-03-01T12:00:00Z or 2026-03-01T13:00+01:00");
+    }
     try {
       Instant moment =
           DATE.matcher(text).lookingAt()

@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.application.ActivityCommand;
 import io.holdfast.server.cli.application.ApplicationCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class AdministrationCommands {
     commands.put("application", ApplicationCommand::new);
     commands.put("schema", SchemaCommand::new);
     commands.put("config", ConfigCommand::new);
+    commands.put("activity", ActivityCommand::new);
     commands.put("draft", DraftCommand::new);
     commands.put("rollout", RolloutCommand::new);
     commands.put("approval", ApprovalCommand::new);

@@ -44,6 +44,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  holdfast config rollback shop 1200 --dry-run",
       "  holdfast config rollback shop 1200 --profile prod -m 'the pool was too small'",
+      "  holdfast config rollback shop 1201 --undo      # only the change of that revision",
       "",
       "The shared layers are not rolled back; for those, name the application 'application'.",
       "If the change needs approval, it becomes a draft, and the exit code is 5."
@@ -64,6 +65,11 @@ final class ConfigRollbackCommand implements Callable<Integer> {
   private boolean dryRun;
 
   @Option(
+      names = "--undo",
+      description = "Undo only the change of that revision, and keep all later changes.")
+  private boolean undo;
+
+  @Option(
       names = "--layer-only",
       description = "With --profile: restore only its own layer, not what all profiles read.")
   private boolean layerOnly;
@@ -79,22 +85,26 @@ final class ConfigRollbackCommand implements Callable<Integer> {
       throw CommandFailure.usage("REVISION must be at least 1", "");
     } else if (layerOnly && options.scope().profile().isEmpty()) {
       throw CommandFailure.usage("--layer-only requires --profile", "");
+    } else if (layerOnly && undo) {
+      throw CommandFailure.usage("--undo cannot be combined with --layer-only", "");
     }
     String layer = options.layer();
     return store
         .access()
         .use(
             new Action("roll back", layer, "readwrite " + layer + " --prefix"),
-            override.withDefaultMessage("Roll back to revision " + revision),
+            override.withDefaultMessage(
+                (undo ? "Undo revision " : "Roll back to revision ") + revision),
             this::rollBack);
   }
 
   private int rollBack(Connection connection) {
     Administration administration = Administration.of(connection);
+    History history = administration.history();
     History.Rollback rollback =
-        administration
-            .history()
-            .planRollback(options.scope(), revision, layerOnly, options.reveal());
+        undo
+            ? history.planUndo(options.scope(), revision, options.reveal())
+            : history.planRollback(options.scope(), revision, layerOnly, options.reveal());
     List<List<KeyChange>> steps = rollback.steps();
     if (steps.size() > 1 && !inSteps) {
       throw new CommandFailure(
@@ -169,7 +179,7 @@ final class ConfigRollbackCommand implements Callable<Integer> {
     Rollout draft =
         rollouts.create(
             new Draft(
-                "rollback-" + revision + "-from-" + rollback.plan().revision(),
+                (undo ? "undo-" : "rollback-") + revision + "-from-" + rollback.plan().revision(),
                 scope.prefix() + scope.application() + "/",
                 override.message(),
                 rollback.steps().get(step),

@@ -167,7 +167,7 @@ public final class StoreOptions {
   }
 
   /** Names {@code --reveal} if the output for people has a masked value. */
-  void explainMasks(boolean any) {
+  public void explainMasks(boolean any) {
     if (any && !isJson()) {
       complain(RevealHint.TEXT);
     }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Calls {@code holdfastpb.Applications}, and reports its findings. */
+/** Calls the services for applications, which the driver has no API for, and reports findings. */
 final class ApplicationCalls {
   /** A creation or deletion is one request with many writes, each of which may be slow. */
   private static final int STEPS_FACTOR = 24;

@@ -19,6 +19,7 @@ import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.member.usecase.OtherMembers;
 import io.holdfast.server.member.usecase.OutdatedInstances;
+import io.holdfast.server.member.usecase.RolloutActivity;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
@@ -234,6 +235,10 @@ public final class RolloutUseCases {
 
   public Notice.Source notices() {
     return new RolloutNotices(steps);
+  }
+
+  public RolloutActivity activity() {
+    return new RolloutEntries(steps, () -> extensions.get(OutdatedInstances.class));
   }
 
   public DraftService shared() {

@@ -1,4 +1,5 @@
 // The frame around all pages, and which page an address means.
+import {activityPage} from './activity.js';
 import * as api from './api.js';
 import {APPLICATION_PAGES} from './application.js';
 import {applicationsPage} from './applications.js';
@@ -40,6 +41,7 @@ const PAGES = new Map(Object.entries({
   search: {render: searchPage, title: 'Search'},
   applications: {render: applicationsPage, title: 'Applications', section: 'applications'},
   ...APPLICATION_PAGES,
+  activity: {render: activityPage, title: 'Activity', section: 'activity'},
   inbox: {render: inboxPage, title: 'Inbox', section: 'inbox'},
   rollouts: {render: rolloutsPage, title: 'Rollouts', section: 'rollouts'},
   rollout: {render: rolloutPage, title: 'Rollout', section: 'rollouts'},

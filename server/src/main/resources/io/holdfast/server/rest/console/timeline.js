@@ -82,7 +82,8 @@ async function rollBack(place, revision) {
   await review(title, 'Roll back', changes, {notes, prefix: place.prefix, message: title});
 }
 
-async function undo(place, revision) {
+/** Opens the review of the changes that take back one revision. */
+export async function undo(place, revision) {
   const {changes, notes, changedLater} = await readRollback({...parametersOf(place), revision, undo: true});
   const title = `Undo revision ${revision}`;
   await review(title, 'Undo', changes.map(change => (changedLater?.includes(change.key) ? {...change, ...CHANGED_LATER} : change)),

@@ -71,6 +71,7 @@ class OpenApiTest {
               "backups",
               "history/{key}",
               "changes?prefix=",
+              "activity",
               "rollouts",
               "rollouts/{name}",
               "rollouts/{name}/changes",

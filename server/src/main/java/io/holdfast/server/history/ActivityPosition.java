@@ -1,0 +1,58 @@
+package io.holdfast.server.history;
+
+import com.google.common.base.Splitter;
+import io.holdfast.server.member.usecase.RolloutActivity.Period;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The place of an entry in the activity list, where later revisions come first.
+ *
+ * @param target the application's base layer
+ */
+record ActivityPosition(long revision, String target) implements Comparable<ActivityPosition> {
+  /** Precedes all entries. */
+  static final ActivityPosition START = new ActivityPosition(Long.MAX_VALUE, "");
+
+  private static final Comparator<ActivityPosition> ORDER =
+      Comparator.comparingLong(ActivityPosition::revision)
+          .reversed()
+          .thenComparing(ActivityPosition::target);
+
+  /**
+   * Where a page starts. It includes the period, which a duration would otherwise move from page to
+   * page. The position is one that the caller may read, so a token shows nothing of other teams.
+   */
+  record PageToken(Period period, ActivityPosition after) {
+    private static final int PARTS = 4;
+
+    /** Throws {@link IllegalArgumentException} for a text that {@link #encode} cannot return. */
+    static PageToken decode(String text) {
+      List<String> parts = Splitter.on('.').limit(PARTS).splitToList(text);
+      if (parts.size() < PARTS) {
+        throw new IllegalArgumentException("too few parts");
+      }
+      return new PageToken(
+          new Period(Long.parseLong(parts.get(0)), Long.parseLong(parts.get(1))),
+          new ActivityPosition(
+              Long.parseLong(parts.get(2)),
+              new String(HexFormat.of().parseHex(parts.get(3)), StandardCharsets.UTF_8)));
+    }
+
+    String encode() {
+      return String.join(
+          ".",
+          Long.toString(period.sinceMillis()),
+          Long.toString(period.untilMillis()),
+          Long.toString(after.revision),
+          HexFormat.of().formatHex(after.target.getBytes(StandardCharsets.UTF_8)));
+    }
+  }
+
+  @Override
+  public int compareTo(ActivityPosition other) {
+    return ORDER.compare(this, other);
+  }
+}

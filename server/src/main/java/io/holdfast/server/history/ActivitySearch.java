@@ -1,0 +1,129 @@
+package io.holdfast.server.history;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.usecase.RolloutActivity;
+import io.holdfast.server.member.usecase.RolloutActivity.Period;
+import io.holdfast.server.undo.UndoEntry;
+import java.time.Duration;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Finds the next positions of the activity list. It visits the most recently written layers first,
+ * and stops at one that is older than all it has found. So the first page reads about as many
+ * layers as it has entries, however many there are. Used once.
+ */
+final class ActivitySearch implements RolloutActivity.Collector {
+  /**
+   * An entry has the time of the member that received the write, so times need not grow with
+   * revisions. The search leaves a layer only at an entry that is this much older than the period.
+   */
+  private static final long CLOCK_SKEW_MILLIS_MAX = Duration.ofHours(1).toMillis();
+
+  private static final long ENTRY_STEPS = 1_000;
+
+  /** What the search has seen at a position. */
+  static final class Match {
+    private Optional<Write> write = Optional.empty();
+    private Optional<DeclarationChanges> declared = Optional.empty();
+
+    Optional<Write> write() {
+      return write;
+    }
+
+    Optional<DeclarationChanges> declared() {
+      return declared;
+    }
+  }
+
+  /** An entry of a layer. */
+  record Write(String layer, UndoEntry entry) {}
+
+  private final HistoryReader reader;
+  private final Period period;
+  private final ActivityPosition after;
+  private final int wanted;
+  private final NavigableMap<ActivityPosition, Match> matches = new TreeMap<>();
+
+  ActivitySearch(HistoryReader reader, Period period, ActivityPosition after, int wanted) {
+    this.reader = reader;
+    this.period = period;
+    this.after = after;
+    this.wanted = wanted;
+  }
+
+  /** Returns fewer than are wanted only at the end of the list. */
+  NavigableMap<ActivityPosition, Match> run(List<ReadableLayer> layers, RolloutActivity rollouts) {
+    for (ReadableLayer layer : layers) {
+      long last = layer.overview().lastRevision();
+      if (last == 0 || !reachesBackTo(last)) {
+        break;
+      }
+      reader
+          .table()
+          .forEachEntryBackward(
+              layer.overview().layer(),
+              Math.min(after.revision(), reader.store().revision()),
+              entry -> visit(layer, entry));
+    }
+    rollouts.collect(reader.store(), reader.caller(), period, this);
+    return matches;
+  }
+
+  /** Returns whether an earlier entry of the layer can still match. */
+  private boolean visit(ReadableLayer layer, UndoEntry entry) {
+    WorkMeter.spend(ENTRY_STEPS + entry.annotation().message().length());
+    long millis = entry.annotation().timeMillis();
+    long revision = reader.revisionOf(entry);
+    if (!reachesBackTo(revision) || !reader.isVisible(layer.prefix(), entry)) {
+      return false;
+    } else if (period.overlaps(millis, millis)) {
+      offer(layer, entry, revision);
+    }
+    return millis == 0 || millis + CLOCK_SKEW_MILLIS_MAX >= period.sinceMillis();
+  }
+
+  private void offer(ReadableLayer layer, UndoEntry entry, long revision) {
+    if (layer.declarations()) {
+      Optional<DeclarationChanges> declared = reader.declarationsIn(layer.owner(), entry);
+      declared
+          .flatMap(any -> matchAt(revision, layer.owner()))
+          .ifPresent(match -> match.declared = declared);
+    } else {
+      matchAt(revision, layer.owner())
+          .ifPresent(match -> match.write = Optional.of(new Write(layer.prefix(), entry)));
+    }
+  }
+
+  private Optional<Match> matchAt(long revision, ApplicationKeys application) {
+    ActivityPosition position = new ActivityPosition(revision, application.target());
+    if (position.compareTo(after) <= 0) {
+      return Optional.empty();
+    }
+    Match match = matches.computeIfAbsent(position, first -> new Match());
+    if (matches.size() > wanted) {
+      matches.pollLastEntry();
+    }
+    return Optional.of(match);
+  }
+
+  @Override
+  public boolean reachesBackTo(long revision) {
+    return matches.size() < wanted || revision >= matches.lastKey().revision();
+  }
+
+  @Override
+  public boolean hasPassed(long revision) {
+    return revision > after.revision();
+  }
+
+  @Override
+  public void add(long revision, ApplicationKeys application) {
+    if (revision > reader.hiddenUntil(application.target())) {
+      matchAt(revision, application);
+    }
+  }
+}
