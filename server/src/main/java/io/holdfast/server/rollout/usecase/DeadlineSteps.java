@@ -152,11 +152,7 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
       next = deadline.in(Deadline.State.CANCELLED, permissions.by().strip());
     } else if (who.has(Exemption.EMERGENCY)) {
       permissions = inEmergency(who, rollout, approval);
-      String reason = who.annotation().message();
-      next =
-          deadline.in(
-              Deadline.State.CANCELLED,
-              "approval skipped" + permissions.by() + (reason.isEmpty() ? "" : ": " + reason));
+      next = deadline.in(Deadline.State.CANCELLED, Emergencies.skipOf(who).describe());
     } else {
       next = deadline.withCancelRequest(permissions.identity());
     }

@@ -6,11 +6,13 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.usecase.Notice;
+import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Deadline;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutJson;
 import io.holdfast.server.rollout.RolloutKeys;
@@ -35,9 +37,12 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
   private static final Pattern OWN_WORDS =
       Pattern.compile("(?s)aborted.*|(?:stage \\d+ \\(.*?\\): |holdfast: )?.*?(?=: |; | \\(|$)");
 
+  /** Is sent as a skipped approval. */
+  private static final String MADE_PERMANENT = "made-permanent";
+
   /** These can share a revision with a change of the state, so their subjects name them. */
   private static final Set<String> FURTHER_EVENTS =
-      Set.of(Webhook.APPROVED, Webhook.APPROVAL_SKIPPED);
+      Set.of(Webhook.APPROVED, Webhook.APPROVAL_SKIPPED, MADE_PERMANENT);
 
   @Override
   public void scan(
@@ -97,7 +102,22 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             .isEmpty()) {
       events.add(Webhook.APPROVAL_SKIPPED);
     }
+    if (skipOfDeadline(rollout).isPresent()
+        && earlier
+            .flatMap(pair -> RolloutJson.rollout(pair, 0))
+            .flatMap(RolloutNotices::skipOfDeadline)
+            .isEmpty()) {
+      events.add(MADE_PERMANENT);
+    }
     return events;
+  }
+
+  /** Who has cancelled its deadline without the approval that this needs. */
+  private static Optional<SkippedApproval> skipOfDeadline(Rollout rollout) {
+    Deadline deadline = rollout.draft().deadline();
+    return deadline.state() == Deadline.State.CANCELLED
+        ? SkippedApproval.parse(deadline.detail())
+        : Optional.empty();
   }
 
   /** An application that is not the target hears only of the layers that it reads. */
@@ -163,23 +183,27 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
                 change.after().map(Value::bytes)));
       }
     }
+    // The reason can name the instances and keys of other applications.
+    String detail = isTarget && !FURTHER_EVENTS.contains(event) ? detailOf(rollout) : "";
     boolean approved = event.equals(Webhook.APPROVED);
+    boolean permanent = event.equals(MADE_PERMANENT);
     return Optional.of(
         new Notice(
-            event,
+            permanent ? Webhook.APPROVAL_SKIPPED : event,
             told,
             layers,
             rollout.title(),
             rollout.draft().author(),
             names,
             rollout.draft().message(),
-            // The reason can name the instances and keys of other applications.
-            isTarget && !FURTHER_EVENTS.contains(event) ? detailOf(rollout) : "",
-            // The record does not have the time of an approval.
-            approved ? 0 : rollout.updatedMillis(),
+            permanent ? "its deadline was cancelled" : detail,
+            // The record does not have the time of these events.
+            approved || permanent ? 0 : rollout.updatedMillis(),
             "rollout/" + rollout.title() + "@" + rollout.draft().id(),
             approved ? rollout.draft().approver() : "",
-            rollout.skippedApproval().filter(any -> !approved)));
+            permanent
+                ? skipOfDeadline(rollout)
+                : rollout.skippedApproval().filter(any -> !approved)));
   }
 
   private static String detailOf(Rollout rollout) {

@@ -90,6 +90,7 @@ class OnCallTest extends GitOpsFixture {
     admin("rollout status revert-big -w json")
         .says("\"approval_skipped\":{\"user\":\"till-olga\",\"reason\":\"errors\"}");
     assertEquals(Map.of(), properties("till", "prod"));
+    admin("rollout restart --application=till --profile=prod " + olga).exits(0);
   }
 
   @Test

@@ -374,6 +374,20 @@ class WebhookTest extends GitOpsFixture {
   }
 
   @Test
+  void aTeamHearsOfADeadlineThatIsCancelledWithoutApproval() throws Exception {
+    requireApproval("debug,prod/");
+    set("debug", "approval-skipped").exits(0);
+    admin("draft create loud --application=debug --profile=prod --set=a=hunter --for=1h").exits(0);
+    admin("rollout start loud --emergency -m outage").exits(0);
+    admin("rollout cancel-deadline loud --emergency -m longer").exits(0);
+    assertEquals(
+        "outage", next("approval-skipped").getJsonObject("approvalSkipped").getString("reason"));
+    String text = next("approval-skipped").getString("text");
+    assertTrue(
+        text.contains("skipped by `root`: `longer`\nDetail: `its deadline was cancelled`"), text);
+  }
+
+  @Test
   void onlyRootSetsOrSeesAUrl() throws IOException {
     set("none", "changed").exits(0);
     set("none", "typo").exits(2);
