@@ -21,6 +21,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 class LongJobs {
   private static final CompletableFuture<Boolean> DESTROYING = new CompletableFuture<>();
 
+  @SuppressWarnings("FutureReturnValueIgnored") // The test reads the log and the locks.
   public static void main(String[] arguments) {
     ConfigurableApplicationContext context = SpringApplication.run(LongJobs.class, arguments);
     LongJobs jobs = context.getBean(LongJobs.class);
