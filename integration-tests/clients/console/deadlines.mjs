@@ -34,7 +34,7 @@ await play({
     await page.keyboard.type('15');
     await lookAtBothSizes('temporary-review');
     await page.keyboard.press('Enter');
-    await textbox('Name').fill('debug');
+    await textbox('Name').fill('verbose-kiln');
     await see(/restored 15\smin after the publication/, page.getByRole('dialog', {name: 'Request approval'}));
     await page.keyboard.press('Enter');
     await see('needs the approval', main);
@@ -42,11 +42,11 @@ await play({
 
   async 'the approver sees the duration, and the deadline shows beside the property'() {
     await become('root');
-    await open('rollout/debug');
+    await open('rollout/verbose-kiln');
     await button('Approve').click();
     await see(/restored 15\smin after the publication/, dialog);
     await confirm('Approve');
-    await post('rollouts/debug/start');
+    await post('rollouts/verbose-kiln/start');
     await open(PROPERTIES);
     await see('temporary', row('level'));
     await lookAtBothSizes('temporary-property');
@@ -58,7 +58,7 @@ await play({
     await confirm('Make permanent');
     await see('root asks to make it permanent');
     await become('potter');
-    await open('rollout/debug');
+    await open('rollout/verbose-kiln');
     await button('Approve the cancellation').waitFor();
     await lookAtBothSizes('temporary-rollout');
     await button('Approve the cancellation').click();
@@ -74,7 +74,7 @@ await play({
     await see('The deadline passed');
     assert.deepEqual(await stored('config/kiln'), {',prod/level': 'DEBUG', '/cache': 'on'});
 
-    await Promise.all(['debug', 'uncached', 'revert-uncached'].map(name => send('DELETE', `/api/v1/rollouts/${name}`)));
+    await Promise.all(['verbose-kiln', 'uncached', 'revert-uncached'].map(name => send('DELETE', `/api/v1/rollouts/${name}`)));
     await call('kv/deleterange', {key: btoa('config/kiln,'), range_end: btoa('config/kiln0')});
     await call('auth/user/delete', {name: 'potter'});
     await call('auth/role/delete', {role: 'potter'});

@@ -97,7 +97,7 @@ function stateText({state, durationSeconds, dueAt, detail}) {
  */
 function cancel(rollout, grants) {
   const overrides = new Overrides();
-  overrides.offerEmergency(!grants && rights.privileges.includes('emergency-write') && Boolean(rollout.approver ?? rollout.deadline?.cancelRequestedBy));
+  overrides.offerEmergency(!grants && /** @type {string[]} */ (rights.privileges).includes('emergency-write') && Boolean(rollout.approver ?? rollout.deadline?.cancelRequestedBy));
   return ask(`Cancel the deadline of ${rollout.name}`, 'Make permanent',
     () => overrides.send((/** @type {object} */ headers) => api.post(`rollouts/${encodeURIComponent(referenceOf(rollout))}/cancel-deadline`, {}, headers)),
     note('The change stays in effect. ', grants ? 'You approve that.' : 'Where approval is required, it stays temporary until an approver agrees on this page.'),
@@ -108,7 +108,7 @@ function cancel(rollout, grants) {
  * The part of a rollout's page about its deadline.
  *
  * @param {Rollout} rollout
- * @param {function(): unknown} refresh
+ * @param {() => void} refresh
  */
 export function deadlineSection(rollout, refresh) {
   const {deadline} = rollout;
