@@ -19,13 +19,20 @@
       <artifactId>sdk</artifactId>
       <version>${openfeature.version}</version>
     </dependency>
-    <!-- Evaluates targeting rules; flagd's own provider uses it too. -->
+    <!-- The parser that the store uses too. It is bundled below, so applications do not get it. -->
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-formats</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- Unused, because its results differ from JsonLogic's reference implementation. Earlier
+         releases put it on the class path of applications, so it stays. -->
     <dependency>
       <groupId>io.github.jamsesso</groupId>
       <artifactId>json-logic-java</artifactId>
       <version>${json-logic.version}</version>
     </dependency>
-    <!-- The JSON parser that json-logic-java brings. -->
+    <!-- Parses flag definitions. -->
     <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
@@ -74,6 +81,8 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <!-- Otherwise a repeated build would keep the classes that the last one bundled. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <manifestEntries>
               <Automatic-Module-Name>io.holdfast.openfeature</Automatic-Module-Name>
@@ -98,6 +107,41 @@
             </fileSet>
           </fileSets>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>flags</id>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>io.holdfast:holdfast-formats</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>io.holdfast:holdfast-formats</artifact>
+                  <includes>
+                    <include>io/holdfast/formats/flags/**</include>
+                    <include>io/holdfast/formats/text/WorkMeter*</include>
+                  </includes>
+                </filter>
+              </filters>
+              <relocations>
+                <relocation>
+                  <pattern>io.holdfast.formats</pattern>
+                  <shadedPattern>io.holdfast.openfeature.shaded.formats</shadedPattern>
+                </relocation>
+              </relocations>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

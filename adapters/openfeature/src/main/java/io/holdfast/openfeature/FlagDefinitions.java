@@ -1,7 +1,7 @@
 package io.holdfast.openfeature;
 
 import dev.openfeature.sdk.ImmutableMetadata;
-import io.github.jamsesso.jsonlogic.ast.JsonLogicNode;
+import io.holdfast.formats.flags.FlagDocument;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,26 +9,20 @@ import java.util.Optional;
 
 /** A validated document in flagd's flag definition format. Immutable. */
 public final class FlagDefinitions {
-  private static final List<String> FIELDS =
-      List.of(
-          "state",
-          "variants",
-          "defaultVariant",
-          "targeting",
-          "metadata",
-          "description",
-          "flagType");
-
   private final Map<String, Flag> flags = new HashMap<>();
+  private final Map<String, String> invalidFlags;
+  private final List<String> problems;
 
-  record Flag(
-      boolean enabled,
-      Map<?, ?> variants,
-      Optional<String> defaultVariant,
-      Optional<JsonLogicNode> targeting,
-      ImmutableMetadata metadata) {}
+  record Flag(FlagDocument.Flag definition, ImmutableMetadata metadata) {}
 
-  private FlagDefinitions() {}
+  private FlagDefinitions(String json) {
+    FlagDocument document = FlagDocument.read(json);
+    document
+        .flags()
+        .forEach((name, flag) -> flags.put(name, new Flag(flag, metadata(flag.metadata()))));
+    invalidFlags = document.invalidFlags();
+    problems = document.problems();
+  }
 
   /**
    * Parses a JSON document. Blank text defines no flags.
@@ -36,89 +30,48 @@ public final class FlagDefinitions {
    * @throws IllegalArgumentException if any flag is invalid; the message names it and the reason
    */
   public static FlagDefinitions valueOf(String json) {
-    FlagDefinitions definitions = new FlagDefinitions();
-    if (json.isBlank()) {
-      return definitions;
-    }
-    String subject = "flag definitions";
-    try {
-      Map<?, ?> document = Json.object(Json.parse(json), "the document");
-      RuleParser rules = new RuleParser(Json.optionalObject(document, "$evaluators"));
-      Map<?, ?> sharedMetadata = Json.optionalObject(document, "metadata");
-      for (Map.Entry<?, ?> entry : Json.object(document.get("flags"), "flags").entrySet()) {
-        subject = "flag " + entry.getKey();
-        definitions.flags.put(
-            entry.getKey().toString(),
-            flag(Json.object(entry.getValue(), "it"), rules, sharedMetadata));
-      }
-    } catch (IllegalArgumentException invalid) {
-      throw new IllegalArgumentException(
-          "invalid " + subject + ": " + invalid.getMessage(), invalid);
+    FlagDefinitions definitions = new FlagDefinitions(json);
+    if (!definitions.problems.isEmpty()) {
+      throw new IllegalArgumentException(definitions.problems.get(0));
     }
     return definitions;
   }
 
-  Optional<Flag> find(String key) {
-    return Optional.ofNullable(flags.get(key));
+  /**
+   * Parses a JSON document, and keeps its valid flags. Evaluating an invalid one gives the error
+   * {@code PARSE_ERROR}. Malformed JSON defines no flags.
+   */
+  public static FlagDefinitions lenient(String json) {
+    return new FlagDefinitions(json);
   }
 
-  private static Flag flag(Map<?, ?> fields, RuleParser rules, Map<?, ?> sharedMetadata) {
-    for (Object name : fields.keySet()) {
-      check(
-          FIELDS.contains(name.toString()) || name.toString().startsWith("$"),
-          "unknown field " + name + "; expected one of " + FIELDS);
+  /** Returns a message for each part that {@link #lenient} has left out. */
+  public List<String> problems() {
+    return problems;
+  }
+
+  /** Throws an {@link IllegalArgumentException} for an invalid flag. */
+  Optional<Flag> find(String key) {
+    if (invalidFlags.containsKey(key)) {
+      throw new IllegalArgumentException(invalidFlags.get(key));
     }
-    boolean enabled = "ENABLED".equals(fields.get("state"));
-    check(enabled || "DISABLED".equals(fields.get("state")), "state must be ENABLED or DISABLED");
-    Map<?, ?> variants = Json.object(fields.get("variants"), "variants");
-    check(
-        !variants.containsValue(null)
-            && variants.values().stream()
-                    .map(value -> value instanceof Number ? Number.class : value.getClass())
-                    .distinct()
-                    .count()
-                == 1,
-        "variants must have at least one value, and all of the same type");
-    Optional<String> defaultVariant =
-        Optional.ofNullable(fields.get("defaultVariant")).map(Object::toString);
-    check(
-        defaultVariant.map(variants::containsKey).orElse(true),
-        "defaultVariant must be one of " + variants.keySet());
-    Optional<JsonLogicNode> targeting =
-        Optional.of(Json.optionalObject(fields, "targeting"))
-            .filter(rule -> !rule.isEmpty())
-            .map(rules::parse);
-    check(
-        targeting.stream().flatMap(RuleParser::literalResults).allMatch(variants::containsKey),
-        "targeting must return one of " + variants.keySet());
-    Map<Object, Object> metadata = new HashMap<>(sharedMetadata);
-    metadata.putAll(Json.optionalObject(fields, "metadata"));
-    return new Flag(enabled, variants, defaultVariant, targeting, metadata(metadata));
+    return Optional.ofNullable(flags.get(key));
   }
 
   private static ImmutableMetadata metadata(Map<?, ?> entries) {
     ImmutableMetadata.ImmutableMetadataBuilder builder = ImmutableMetadata.builder();
     entries.forEach(
         (name, value) -> {
-          if (value instanceof String text) {
-            builder.addString(name.toString(), text);
-          } else if (value instanceof Boolean truth) {
+          if (value instanceof Boolean truth) {
             builder.addBoolean(name.toString(), truth);
           } else if (value instanceof Integer number) {
             builder.addInteger(name.toString(), number);
-          } else if (value instanceof Double number) {
-            builder.addDouble(name.toString(), number);
+          } else if (value instanceof Number number) {
+            builder.addDouble(name.toString(), number.doubleValue());
           } else {
-            throw new IllegalArgumentException(
-                "metadata must contain only strings, numbers and booleans");
+            builder.addString(name.toString(), value.toString());
           }
         });
     return builder.build();
-  }
-
-  private static void check(boolean valid, String problem) {
-    if (!valid) {
-      throw new IllegalArgumentException(problem);
-    }
   }
 }

@@ -7,10 +7,15 @@ import dev.openfeature.sdk.Metadata;
 import dev.openfeature.sdk.ProviderEvaluation;
 import dev.openfeature.sdk.Reason;
 import dev.openfeature.sdk.Value;
-import io.github.jamsesso.jsonlogic.evaluator.JsonLogicEvaluationException;
-import java.util.Locale;
+import io.holdfast.formats.flags.FlagDocument;
+import io.holdfast.formats.flags.FlagJson;
+import io.holdfast.formats.flags.FlagProperties;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,7 +27,10 @@ import java.util.function.Supplier;
  * from the property {@code flagd}.
  */
 public final class HoldfastProvider implements FeatureProvider {
-  private static final String PREFIX = "features.";
+  private static final System.Logger LOG = System.getLogger(HoldfastProvider.class.getName());
+
+  /** By property, the unusable value that was last logged. */
+  private final Map<String, String> reported = new ConcurrentHashMap<>();
 
   private final Supplier<FlagDefinitions> definitions;
   private final Function<String, Optional<String>> properties;
@@ -81,26 +89,23 @@ public final class HoldfastProvider implements FeatureProvider {
     try {
       Optional<FlagDefinitions.Flag> flag = definitions.get().find(key);
       if (flag.isPresent()) {
-        selectVariant(key, flag.get(), context, type, result);
+        result.setFlagMetadata(flag.get().metadata());
+        selectVariant(key, flag.get().definition(), context, type, result);
       } else {
-        readProperty(PREFIX + key, type, result);
+        readProperty(FlagProperties.PREFIX + key, type, result);
       }
     } catch (IllegalArgumentException invalid) {
       fail(result, ErrorCode.PARSE_ERROR, invalid.getMessage());
-    } catch (JsonLogicEvaluationException invalid) {
-      fail(result, ErrorCode.GENERAL, "the targeting rule failed: " + invalid.getMessage());
     }
     return result;
   }
 
   private static <T> void selectVariant(
       String key,
-      FlagDefinitions.Flag flag,
+      FlagDocument.Flag flag,
       EvaluationContext context,
       Class<T> type,
-      ProviderEvaluation<T> result)
-      throws JsonLogicEvaluationException {
-    result.setFlagMetadata(flag.metadata());
+      ProviderEvaluation<T> result) {
     if (!flag.enabled()) {
       result.setReason(Reason.DISABLED.name());
       return;
@@ -126,40 +131,61 @@ public final class HoldfastProvider implements FeatureProvider {
     String text = properties.apply(name).orElse("");
     if (text.isEmpty()) {
       fail(result, ErrorCode.FLAG_NOT_FOUND, "the flag has no definition and no property " + name);
-    } else if (type == String.class) {
-      convert(text, type, Reason.STATIC, result);
-    } else {
-      convert(type == Boolean.class ? truth(text) : Json.parse(text), type, Reason.STATIC, result);
+      return;
+    }
+    try {
+      convert(read(text, type), type, Reason.STATIC, result);
+    } catch (IllegalArgumentException notJson) {
+      ErrorCode code = type == Value.class ? ErrorCode.PARSE_ERROR : ErrorCode.TYPE_MISMATCH;
+      fail(result, code, mismatch(type) + ": " + notJson.getMessage());
+    }
+    if (result.getErrorCode() != null && !text.equals(reported.put(name, text))) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the value of "
+              + name
+              + " is not of type "
+              + type.getSimpleName()
+              + ", so the default in the code applies; store a value of that type");
     }
   }
 
-  /**
-   * Accepts the words that both MicroProfile Config and Spring do. Returns other text unchanged.
-   */
-  private static Object truth(String text) {
-    return switch (text.strip().toLowerCase(Locale.ROOT)) {
-      case "true", "on", "yes", "1" -> true;
-      case "false", "off", "no", "0" -> false;
-      default -> text;
-    };
+  private static Object read(String text, Class<?> type) {
+    if (type == Boolean.class) {
+      return FlagProperties.truth(text).map(Object.class::cast).orElse(text);
+    }
+    return type == String.class ? text : FlagJson.parse(text);
+  }
+
+  private static String mismatch(Class<?> type) {
+    return "the flag's value is not of type " + type.getSimpleName();
+  }
+
+  /** Callers get every number that is not an {@link Integer} as a {@link Double}. */
+  private static Object withoutLongs(Object json) {
+    if (json instanceof Map<?, ?> members) {
+      Map<Object, Object> copy = new LinkedHashMap<>();
+      members.forEach((name, value) -> copy.put(name, withoutLongs(value)));
+      return copy;
+    } else if (json instanceof List<?> elements) {
+      return elements.stream().map(HoldfastProvider::withoutLongs).toList();
+    }
+    return json instanceof Long whole ? (Object) whole.doubleValue() : json;
   }
 
   private static <T> void convert(
       Object json, Class<T> type, Reason reason, ProviderEvaluation<T> result) {
     Object value = json;
     if (type == Value.class) {
-      value = Value.objectToValue(json);
-    } else if (type == Double.class && json instanceof Integer whole) {
-      value = whole.doubleValue();
+      value = Value.objectToValue(withoutLongs(json));
+    } else if (type == Double.class && json instanceof Number number) {
+      value = number.doubleValue();
     }
     if (type.isInstance(value)) {
       result.setValue(type.cast(value));
       result.setReason(reason.name());
     } else {
-      fail(
-          result,
-          ErrorCode.TYPE_MISMATCH,
-          "the flag's value is not of type " + type.getSimpleName());
+      fail(result, ErrorCode.TYPE_MISMATCH, mismatch(type));
     }
   }
 

@@ -8,14 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.openfeature.sdk.ErrorCode;
 import dev.openfeature.sdk.EvaluationContext;
 import dev.openfeature.sdk.ImmutableContext;
+import dev.openfeature.sdk.ImmutableStructure;
 import dev.openfeature.sdk.MutableContext;
 import dev.openfeature.sdk.ProviderEvaluation;
 import dev.openfeature.sdk.Value;
-import java.util.HashMap;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +69,8 @@ class HoldfastProviderTest {
         flags.getObjectEvaluation("box", new Value(), null).getValue().asStructure().asObjectMap());
     assertEquals(
         ErrorCode.TYPE_MISMATCH, flags.getBooleanEvaluation("size", true, null).getErrorCode());
-    assertEquals(ErrorCode.PARSE_ERROR, flags.getIntegerEvaluation("fast", 0, null).getErrorCode());
+    assertEquals(
+        ErrorCode.TYPE_MISMATCH, flags.getIntegerEvaluation("fast", 0, null).getErrorCode());
     assertEquals(
         ErrorCode.FLAG_NOT_FOUND,
         flags.getStringEvaluation("db.password", "", null).getErrorCode());
@@ -101,7 +107,7 @@ class HoldfastProviderTest {
           {'fractional':[['true',1]]}                              | false DEFAULT
           {'fractional':[{'var':'id'},['false',0],['true']]}       | true TARGETING_MATCH
           {'var':'email'}                                          | null ERROR
-          {'==':[1]}                                               | null ERROR
+          {'==':[1]}                                               | false TARGETING_MATCH
           """)
   void aRuleSelectsTheVariant(String rule, String expected) {
     EvaluationContext anonymous =
@@ -166,12 +172,90 @@ class HoldfastProviderTest {
   @Test
   void nestingAndExpansionAreBounded() {
     assertRejected("nesting", () -> FlagDefinitions.valueOf("[".repeat(100_000)));
-    Map<String, Object> doubling = new HashMap<>(Map.of("r40", true));
-    for (int i = 0; i < 40; i++) {
-      Object next = Map.of("$ref", "r" + (i + 1));
-      doubling.put("r" + i, List.of(next, next));
+    String doubling =
+        IntStream.range(0, 40)
+            .mapToObj(i -> "'r%d':[{'$ref':'r%d'},{'$ref':'r%2$d'}],".formatted(i, i + 1))
+            .collect(Collectors.joining());
+    String json =
+        "{'flags':{'f':{%s,'targeting':{'$ref':'r0'}}},'$evaluators':{%s'r40':true}}"
+            .formatted(SWITCH, doubling);
+    assertRejected("expand", () -> FlagDefinitions.valueOf(json.replace('\'', '"')));
+  }
+
+  private static String outcome(String rule, EvaluationContext context) {
+    ProviderEvaluation<Boolean> result =
+        provider(SWITCH + ",'targeting':" + rule).getBooleanEvaluation("f", false, context);
+    return result.getErrorCode() == null ? result.getVariant() : result.getErrorCode().name();
+  }
+
+  @Test
+  void everyKindOfNumberInTheContextIsANumber() throws InstantiationException {
+    for (Number seven :
+        List.<Number>of(7L, 7f, (short) 7, new BigDecimal("7.00"), BigInteger.valueOf(7))) {
+      Value value = new Value(seven);
+      Value nested = new Value(new ImmutableStructure(Map.of("all", new Value(List.of(value)))));
+      EvaluationContext context = new ImmutableContext(Map.of("n", value, "cart", nested));
+      assertEquals("true", outcome("{'===':[{'var':'n'},7]}", context), seven.getClass().getName());
+      assertEquals("true", outcome("{'in':[7,{'var':'cart.all'}]}", context));
     }
-    assertRejected("expand", () -> new RuleParser(doubling).parse(Map.of("$ref", "r0")));
+    EvaluationContext context =
+        new ImmutableContext(
+            Map.of(
+                "rate", new Value((Object) 0.1f), "id", new Value((Object) 1234567890123456789L)));
+    assertEquals("true", outcome("{'<=':[{'var':'rate'},0.1]}", context));
+    assertEquals("true", outcome("{'in':[{'var':'id'},[1234567890123456789]]}", context));
+    assertEquals("false", outcome("{'in':[{'var':'id'},[1234567890123456788]]}", context));
+    assertEquals("false", outcome("{'==':[{'var':'id'},'1234567890123456788']}", context));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'==':[{'var':'beta'},true]}                    | false
+          {'!=':[{'var':'beta'},true]}                    | true
+          {'==':[{'var':'absent'},0]}                     | false
+          {'<':[{'var':'since'},'2026-03-01']}            | true
+          {'<':['2026-01-01',{'var':'seen'},'2026-02-01']}| true
+          {'>=':[{'var':'absent'},0]}                     | true
+          {'!!':{'missing':['empty']}}                    | true
+          {'!!':{'missing':['beta.level']}}               | true
+          {'!!':{'missing':['since']}}                    | false
+          {'==':[{'substr':[{'var':'absent'},0,2]},'nu']} | true
+          {'==':[{'substr':[{'var':'since'},5,99]},'02-27']} | true
+          {'in':[20,{'var':'since'}]}                     | true
+          {'some':[{'var':'absent'},true]}                | false
+          """)
+  void rulesGiveTheResultsOfJavaScript(String rule, String expected) {
+    EvaluationContext context =
+        new MutableContext()
+            .add("beta", "false")
+            .add("empty", "")
+            .add("since", "2026-02-27")
+            .add("seen", Instant.parse("2026-01-15T10:00:00Z"));
+    assertEquals(expected, outcome(rule, context));
+  }
+
+  @Test
+  void anUnusablePropertyIsLoggedOnceWithoutItsValue() {
+    List<String> lines = new ArrayList<>();
+    Logger log = Logger.getLogger(HoldfastProvider.class.getName());
+    log.setFilter(line -> !lines.add(line.getMessage()));
+    try {
+      HoldfastProvider flags =
+          new HoldfastProvider(() -> FlagDefinitions.valueOf(""), name -> Optional.of("flase"));
+      assertTrue(flags.getBooleanEvaluation("express", true, null).getValue());
+      assertFalse(flags.getBooleanEvaluation("express", false, null).getValue());
+    } finally {
+      log.setFilter(null);
+    }
+    assertEquals(
+        List.of(
+            "the value of features.express is not of type Boolean, so the default in the code"
+                + " applies; store a value of that type"),
+        lines);
   }
 
   private static void assertRejected(String reason, Executable parsing) {

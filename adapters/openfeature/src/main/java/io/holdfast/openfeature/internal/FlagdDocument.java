@@ -3,8 +3,16 @@ package io.holdfast.openfeature.internal;
 import io.holdfast.openfeature.FlagDefinitions;
 import java.util.function.Supplier;
 
-/** Logs why definitions are invalid, because rejections omit the messages of converters. */
+/**
+ * Converts the property {@code flagd}. A change with an invalid flag is rejected, so the previous
+ * definitions stay in effect. The first value has no predecessor, and only loses its invalid flags.
+ */
 public record FlagdDocument(FlagDefinitions definitions) {
+  private static final System.Logger LOG = System.getLogger(FlagDefinitions.class.getName());
+
+  /** The frameworks pass a converter nothing but the text. */
+  private static final ThreadLocal<Boolean> FIRST_VALUE = new ThreadLocal<>();
+
   /** Not a lambda, which the analysis of startup code could take for a single read. */
   record Current(Supplier<FlagdDocument> document) implements Supplier<FlagDefinitions> {
     @Override
@@ -13,13 +21,28 @@ public record FlagdDocument(FlagDefinitions definitions) {
     }
   }
 
-  public static FlagdDocument valueOf(String json) {
+  /** Runs the injection that converts the first value. */
+  static <T> T first(Supplier<T> injection) {
+    FIRST_VALUE.set(true);
     try {
-      return new FlagdDocument(FlagDefinitions.valueOf(json));
-    } catch (IllegalArgumentException invalid) {
-      System.getLogger(FlagDefinitions.class.getName())
-          .log(System.Logger.Level.WARNING, invalid.getMessage());
-      throw invalid;
+      return injection.get();
+    } finally {
+      FIRST_VALUE.remove();
     }
+  }
+
+  /** Logs why definitions are invalid, because rejections omit the messages of converters. */
+  public static FlagdDocument valueOf(String json) {
+    FlagDefinitions definitions = FlagDefinitions.lenient(json);
+    boolean first = FIRST_VALUE.get() != null;
+    String effect =
+        first
+            ? "; starting without it, so the default in the code applies"
+            : "; fix the property flagd";
+    definitions.problems().forEach(one -> LOG.log(System.Logger.Level.WARNING, one + effect));
+    if (!first && !definitions.problems().isEmpty()) {
+      throw new IllegalArgumentException(definitions.problems().get(0));
+    }
+    return new FlagdDocument(definitions);
   }
 }

@@ -4,22 +4,34 @@ import io.holdfast.config.Live;
 import io.holdfast.openfeature.HoldfastProvider;
 import io.holdfast.spring.LiveValue;
 import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /** Adds the provider. The starter rejects a change that cannot be converted. */
 @AutoConfiguration
 @ConditionalOnClass(LiveValue.class)
 final class FlagsAutoConfiguration {
+  /** Not a {@code Supplier}, which the application's own injection points could match. */
+  record Source(Live<FlagdDocument> document) {}
+
+  /** Lazy, so that the provider decides when the first value is converted. */
+  @Bean
+  @Lazy
+  @ConditionalOnMissingBean(HoldfastProvider.class)
+  Source holdfastFlagDefinitions(@LiveValue("${flagd:}") Live<FlagdDocument> document) {
+    return new Source(document);
+  }
+
   @Bean
   @ConditionalOnMissingBean
-  HoldfastProvider holdfastFeatureProvider(
-      @LiveValue("${flagd:}") Live<FlagdDocument> document, Environment environment) {
+  HoldfastProvider holdfastFeatureProvider(ObjectProvider<Source> source, Environment environment) {
     return new HoldfastProvider(
-        new FlagdDocument.Current(document),
+        new FlagdDocument.Current(FlagdDocument.first(source::getObject).document()),
         name -> Optional.ofNullable(environment.getProperty(name)));
   }
 }

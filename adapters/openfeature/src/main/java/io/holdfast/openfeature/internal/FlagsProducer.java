@@ -6,7 +6,9 @@ import io.holdfast.openfeature.HoldfastProvider;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
+import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
+import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.config.Config;
 
@@ -14,14 +16,19 @@ import org.eclipse.microprofile.config.Config;
 @Dependent
 class FlagsProducer {
   @Produces
-  @Singleton
-  HoldfastProvider provider(
-      @LiveConfig(name = "flagd", defaultValue = "{\"flags\":{}}") Live<FlagdDocument> document,
-      Config config) {
-    return new HoldfastProvider(
-        new FlagdDocument.Current(document), name -> config.getOptionalValue(name, String.class));
+  @Typed(FlagdDocument.Current.class)
+  FlagdDocument.Current definitions(
+      @LiveConfig(name = "flagd", defaultValue = "{\"flags\":{}}") Live<FlagdDocument> document) {
+    return new FlagdDocument.Current(document);
   }
 
-  /** Creates the provider, so that invalid definitions fail the start and not the first request. */
-  void validate(@Observes Startup event, HoldfastProvider provider) {}
+  @Produces
+  @Singleton
+  HoldfastProvider provider(Instance<FlagdDocument.Current> definitions, Config config) {
+    return new HoldfastProvider(
+        FlagdDocument.first(definitions::get), name -> config.getOptionalValue(name, String.class));
+  }
+
+  /** Creates the provider, so that it has definitions to keep when an invalid change arrives. */
+  void start(@Observes Startup event, HoldfastProvider provider) {}
 }

@@ -1,7 +1,9 @@
-package io.holdfast.openfeature;
+package io.holdfast.formats.flags;
 
+import com.google.gson.JsonPrimitive;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import io.holdfast.formats.text.WorkMeter;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
@@ -10,16 +12,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Reads strict JSON into maps, lists, strings, booleans, integers, doubles and null. */
-final class Json {
+/** Reads strict JSON into maps, lists, strings, booleans, numbers and null. */
+public final class FlagJson {
   static final int DEPTH_MAX = 128;
   private static final Pattern POSITION = Pattern.compile(" at line \\d+ column \\d+");
 
-  private Json() {}
+  private static final Pattern LONG = Pattern.compile("-?\\d{16,19}");
+  private static final long VALUE_BYTES = 100;
+
+  private FlagJson() {}
 
   /** Throws an {@link IllegalArgumentException} that quotes no value. */
-  static Object parse(String text) {
+  public static Object parse(String text) {
+    WorkMeter.hold(2L * text.length());
     JsonReader reader = new JsonReader(new StringReader(text));
     try {
       Object value = read(reader, 0);
@@ -33,6 +40,7 @@ final class Json {
   }
 
   private static Object read(JsonReader reader, int depth) throws IOException {
+    WorkMeter.hold(VALUE_BYTES);
     if (depth > DEPTH_MAX) {
       throw invalid("more than " + DEPTH_MAX + " levels of nesting", reader);
     }
@@ -59,7 +67,7 @@ final class Json {
         reader.endArray();
         yield elements;
       }
-      case NUMBER -> number(reader.nextDouble());
+      case NUMBER -> number(reader.nextString());
       case BOOLEAN -> reader.nextBoolean();
       case NULL -> {
         reader.nextNull();
@@ -69,11 +77,34 @@ final class Json {
     };
   }
 
-  private static Object number(double value) {
+  /** An integer if it fits, a long for an ID that a double would round, or else a double. */
+  private static Object number(String text) {
+    double value = Double.parseDouble(text);
+    if (!Double.isFinite(value)) {
+      throw new NumberFormatException();
+    }
+    if (LONG.matcher(text).matches() && Math.abs(value) < Long.MAX_VALUE) {
+      return Long.valueOf(text);
+    }
     if (value == (int) value) {
       return (int) value;
     }
     return value;
+  }
+
+  /** Writes a result of {@link #parse} on one line. */
+  static String text(Object value) {
+    if (value instanceof Map<?, ?> members) {
+      return members.entrySet().stream()
+          .map(one -> text(one.getKey()) + ": " + text(one.getValue()))
+          .collect(Collectors.joining(", ", "{", "}"));
+    }
+    if (value instanceof List<?> elements) {
+      return elements.stream().map(FlagJson::text).collect(Collectors.joining(", ", "[", "]"));
+    }
+    return value instanceof String text
+        ? new JsonPrimitive(text).toString()
+        : String.valueOf(value);
   }
 
   private static IllegalArgumentException invalid(String problem, JsonReader reader) {

@@ -1,0 +1,233 @@
+package io.holdfast.formats.flags;
+
+import io.holdfast.formats.text.WorkMeter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/** Compares two documents flag by flag. It shortens only text that both have in common. */
+public final class FlagComparison {
+  private static final String PERCENTAGE = "";
+  private static final int WHOLE_CHARS_MAX = 100;
+  private static final int CONTEXT_CHARS = 30;
+  private static final int USERS_MAX = 10;
+  private static final long USE_STEPS = 100;
+
+  private final List<FlagChange> changes = new ArrayList<>();
+  private final FlagDocument after;
+
+  /** By evaluator, the flags and the evaluators that refer to it. */
+  private final Map<Object, Set<String>> usingFlags = new HashMap<>();
+
+  private final Map<Object, Set<String>> usingEvaluators = new HashMap<>();
+
+  private FlagComparison(FlagDocument after) {
+    this.after = after;
+    after.written().forEach((name, flag) -> index(name.toString(), flag, usingFlags));
+    evaluators(after).forEach((name, rule) -> index(name.toString(), rule, usingEvaluators));
+  }
+
+  /**
+   * Compares two texts, of which a blank one has no flags.
+   *
+   * @return empty if one cannot be read as flag definitions; an empty list if only their formatting
+   *     differs
+   */
+  public static Optional<List<FlagChange>> of(String before, String after) {
+    FlagDocument former = FlagDocument.read(before);
+    FlagDocument next = FlagDocument.read(after);
+    return former.isReadable() && next.isReadable()
+        ? Optional.of(new FlagComparison(next).changesSince(former))
+        : Optional.empty();
+  }
+
+  private List<FlagChange> changesSince(FlagDocument before) {
+    forEachDifference(before.written(), after.written(), this::addFlag);
+    forEachDifference(
+        evaluators(before),
+        evaluators(after),
+        (name, sides) -> addJson(FlagDocument.EVALUATORS + "." + name, sides, usersOf(name)));
+    forEachDifference(
+        before.json(),
+        after.json(),
+        (name, sides) -> {
+          if (!name.equals(FlagDocument.FLAGS) && !name.equals(FlagDocument.EVALUATORS)) {
+            addJson("(" + name + ")", sides, "");
+          }
+        });
+    return List.copyOf(changes);
+  }
+
+  /** A member of two objects, either of which may lack it. */
+  private record Sides(Optional<Object> before, Optional<Object> after) {}
+
+  private static void forEachDifference(
+      Map<?, ?> before, Map<?, ?> after, BiConsumer<String, Sides> visitor) {
+    Set<Object> names = new LinkedHashSet<>(after.keySet());
+    names.addAll(before.keySet());
+    for (Object name : names) {
+      if (before.containsKey(name) != after.containsKey(name)
+          || !Objects.equals(before.get(name), after.get(name))) {
+        visitor.accept(name.toString(), new Sides(member(before, name), member(after, name)));
+      }
+    }
+  }
+
+  private static Optional<Object> member(Map<?, ?> object, Object name) {
+    return object.containsKey(name)
+        ? Optional.of(Objects.requireNonNullElse(object.get(name), "null"))
+        : Optional.empty();
+  }
+
+  private static Map<?, ?> evaluators(FlagDocument document) {
+    return FlagJson.optionalObject(document.json(), FlagDocument.EVALUATORS);
+  }
+
+  private void addFlag(String name, Sides sides) {
+    if (!(sides.before.orElse(null) instanceof Map<?, ?> old
+        && sides.after.orElse(null) instanceof Map<?, ?> now)) {
+      changes.add(
+          new FlagChange(
+              name,
+              sides.before.map(FlagComparison::summary),
+              sides.after.map(FlagComparison::summary)));
+      return;
+    }
+    List<String> from = new ArrayList<>();
+    List<String> to = new ArrayList<>();
+    forEachDifference(
+        aspects(old),
+        aspects(now),
+        (field, texts) -> {
+          String former = texts.before.map(Object::toString).orElse("");
+          String next = texts.after.map(Object::toString).orElse("");
+          from.add(labeled(field, excerpt(former, next)));
+          to.add(labeled(field, excerpt(next, former)));
+        });
+    if (from.isEmpty()) {
+      // Such as other weights for the same percentage.
+      addJson(name, sides, "");
+    } else {
+      changes.add(
+          new FlagChange(
+              name, Optional.of(String.join(", ", from)), Optional.of(String.join(", ", to))));
+    }
+  }
+
+  private void addJson(String name, Sides sides, String remark) {
+    Optional<String> former = sides.before.map(FlagJson::text);
+    Optional<String> next = sides.after.map(FlagJson::text);
+    changes.add(
+        new FlagChange(
+            name,
+            former.map(text -> excerpt(text, next.orElse(""))),
+            next.map(text -> excerpt(text, former.orElse("")) + remark)));
+  }
+
+  /** All that a definition says, on one line. */
+  static String summary(Object flag) {
+    return flag instanceof Map<?, ?> fields
+        ? aspects(fields).entrySet().stream()
+            .map(one -> labeled(one.getKey(), one.getValue()))
+            .collect(Collectors.joining(", "))
+        : FlagJson.text(flag);
+  }
+
+  /** The text of each field. The percentage is apart from the rest of the rule. */
+  private static Map<String, String> aspects(Map<?, ?> fields) {
+    Map<String, String> aspects = new LinkedHashMap<>();
+    Object state = fields.get(FlagDocument.STATE);
+    aspects.put(
+        FlagDocument.STATE,
+        "ENABLED".equals(state)
+            ? "enabled"
+            : "DISABLED".equals(state) ? "disabled" : "state " + FlagJson.text(state));
+    Optional<Share> share = Share.of(fields);
+    share.ifPresent(one -> aspects.put(PERCENTAGE, one.percentage().toPlainString() + "%"));
+    fields.forEach(
+        (field, value) -> {
+          if (field.equals(FlagDocument.DEFAULT_VARIANT) && value instanceof String variant) {
+            aspects.put(field.toString(), variant);
+          } else if (field.equals(FlagDocument.TARGETING) && share.isPresent()) {
+            aspects.put(field.toString(), FlagJson.text(share.get().withoutWeights(value)));
+          } else if (!field.equals(FlagDocument.STATE)) {
+            aspects.put(field.equals(PERCENTAGE) ? "\"\"" : field.toString(), FlagJson.text(value));
+          }
+        });
+    return aspects;
+  }
+
+  private static String labeled(String field, String text) {
+    String label = field.equals(FlagDocument.DEFAULT_VARIANT) ? "default" : field;
+    if (text.isEmpty()) {
+      return "no " + (field.equals(PERCENTAGE) ? "percentage" : label);
+    }
+    return field.equals(PERCENTAGE) || field.equals(FlagDocument.STATE) ? text : label + " " + text;
+  }
+
+  /** Leaves out most of what a long text starts and ends with if the other one does too. */
+  private static String excerpt(String text, String other) {
+    if (Math.max(text.length(), other.length()) <= WHOLE_CHARS_MAX) {
+      return text;
+    }
+    int shorter = Math.min(text.length(), other.length());
+    int start = 0;
+    while (start < shorter && text.charAt(start) == other.charAt(start)) {
+      start++;
+    }
+    int end = 0;
+    while (end < shorter - start
+        && text.charAt(text.length() - 1 - end) == other.charAt(other.length() - 1 - end)) {
+      end++;
+    }
+    int from = boundary(text, Math.max(0, start - CONTEXT_CHARS));
+    int to = boundary(text, text.length() - Math.max(0, end - CONTEXT_CHARS));
+    return (from > 0 ? "..." : "") + text.substring(from, to) + (to < text.length() ? "..." : "");
+  }
+
+  private static int boundary(String text, int at) {
+    return at > 0 && at < text.length() && Character.isLowSurrogate(text.charAt(at)) ? at - 1 : at;
+  }
+
+  private static void index(String user, Object json, Map<Object, Set<String>> users) {
+    if (json instanceof Map<?, ?> members) {
+      if (members.get("$ref") instanceof String evaluator) {
+        users.computeIfAbsent(evaluator, first -> new HashSet<>()).add(user);
+      }
+      members.values().forEach(one -> index(user, one, users));
+    } else if (json instanceof List<?> elements) {
+      elements.forEach(one -> index(user, one, users));
+    }
+  }
+
+  /** Names the flags that an evaluator affects, also through other evaluators. */
+  private String usersOf(String evaluator) {
+    Set<String> flags = new TreeSet<>();
+    Set<String> seen = new HashSet<>(Set.of(evaluator));
+    for (Deque<String> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
+      Set<String> direct = usingFlags.getOrDefault(open.peek(), Set.of());
+      Set<String> further = usingEvaluators.getOrDefault(open.pop(), Set.of());
+      WorkMeter.spend(USE_STEPS * (1L + direct.size() + further.size()));
+      flags.addAll(direct);
+      further.stream().filter(seen::add).forEach(open::add);
+    }
+    String more = flags.size() > USERS_MAX ? " and " + (flags.size() - USERS_MAX) + " more" : "";
+    return flags.isEmpty()
+        ? ""
+        : flags.stream()
+            .limit(USERS_MAX)
+            .collect(Collectors.joining(", ", " (used by ", more + ")"));
+  }
+}

@@ -1,0 +1,172 @@
+package io.holdfast.formats.flags;
+
+import io.holdfast.formats.text.WorkMeter;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The valid flags of a document in flagd's format, and why the others are invalid. Immutable. */
+public final class FlagDocument {
+  /** The property that holds the definitions of an application. */
+  public static final String PROPERTY = "flagd";
+
+  static final String FLAGS = "flags";
+  static final String EVALUATORS = "$evaluators";
+  static final String STATE = "state";
+  static final String VARIANTS = "variants";
+  static final String DEFAULT_VARIANT = "defaultVariant";
+  static final String TARGETING = "targeting";
+
+  private static final String METADATA = "metadata";
+  private static final List<String> FIELDS =
+      List.of(STATE, VARIANTS, DEFAULT_VARIANT, TARGETING, METADATA, "description", "flagType");
+  private static final int NAMES_MAX = 20;
+  private static final long ENTRY_BYTES = 50;
+
+  /**
+   * A valid definition.
+   *
+   * @param metadata its own and the document's; the values are strings, numbers and booleans
+   */
+  public record Flag(
+      boolean enabled,
+      Map<?, ?> variants,
+      Optional<String> defaultVariant,
+      Optional<Rule> targeting,
+      Map<?, ?> metadata) {}
+
+  private final Map<String, Flag> flags = new LinkedHashMap<>();
+  private final Map<String, String> invalidFlags = new LinkedHashMap<>();
+  private Optional<String> unreadable = Optional.empty();
+  private Map<?, ?> json = Map.of();
+
+  private FlagDocument() {}
+
+  /** Reads any text. A blank one defines no flags. */
+  public static FlagDocument read(String text) {
+    FlagDocument document = new FlagDocument();
+    try {
+      if (!text.isBlank()) {
+        document.readFlags(FlagJson.object(FlagJson.parse(text), "the document"));
+      }
+    } catch (IllegalArgumentException invalid) {
+      document.unreadable = Optional.of("invalid flag definitions: " + invalid.getMessage());
+    }
+    return document;
+  }
+
+  /** Whether a text has the words of flag definitions, which is quick to tell. */
+  public static boolean mayBeIn(String text) {
+    return text.contains("\"flags\"") && text.contains("\"variants\"");
+  }
+
+  private void readFlags(Map<?, ?> root) {
+    RuleParser rules = new RuleParser(FlagJson.optionalObject(root, EVALUATORS));
+    Map<?, ?> shared = FlagJson.optionalObject(root, METADATA);
+    FlagJson.object(root.get(FLAGS), FLAGS)
+        .forEach(
+            (name, fields) -> {
+              try {
+                flags.put(name.toString(), flag(FlagJson.object(fields, "it"), rules, shared));
+              } catch (IllegalArgumentException invalid) {
+                String problem = "invalid flag " + name + ": " + invalid.getMessage();
+                WorkMeter.hold(ENTRY_BYTES + problem.length());
+                invalidFlags.put(name.toString(), problem);
+              }
+            });
+    json = root;
+  }
+
+  /** The valid ones, in the order of the document. */
+  public Map<String, Flag> flags() {
+    return Collections.unmodifiableMap(flags);
+  }
+
+  /** Messages that name a flag, or a position in a document that cannot be read at all. */
+  public List<String> problems() {
+    return unreadable.map(List::of).orElseGet(() -> List.copyOf(invalidFlags.values()));
+  }
+
+  /** The message for each invalid flag, by its name. */
+  public Map<String, String> invalidFlags() {
+    return Collections.unmodifiableMap(invalidFlags);
+  }
+
+  /** Whether it has the structure of flag definitions, even if some flags are invalid. */
+  public boolean isReadable() {
+    return unreadable.isEmpty();
+  }
+
+  /** The parsed text; empty unless it {@link #isReadable}. */
+  Map<?, ?> json() {
+    return json;
+  }
+
+  /** All flags as they are written, also the invalid ones. */
+  Map<?, ?> written() {
+    return FlagJson.optionalObject(json, FLAGS);
+  }
+
+  /** The first names of an object's members, for a message. */
+  static String names(Map<?, ?> members) {
+    return members.keySet().stream()
+        .limit(NAMES_MAX)
+        .map(Object::toString)
+        .collect(Collectors.joining(", ", "[", members.size() > NAMES_MAX ? ", ...]" : "]"));
+  }
+
+  private static Flag flag(Map<?, ?> fields, RuleParser rules, Map<?, ?> sharedMetadata) {
+    for (Object name : fields.keySet()) {
+      if (!FIELDS.contains(name.toString()) && !name.toString().startsWith("$")) {
+        throw new IllegalArgumentException("unknown field " + name + "; expected one of " + FIELDS);
+      }
+    }
+    boolean enabled = "ENABLED".equals(fields.get(STATE));
+    check(enabled || "DISABLED".equals(fields.get(STATE)), "state must be ENABLED or DISABLED");
+    Map<?, ?> variants = FlagJson.object(fields.get(VARIANTS), VARIANTS);
+    check(
+        !variants.containsValue(null)
+            && variants.values().stream()
+                    .map(value -> value instanceof Number ? Number.class : value.getClass())
+                    .distinct()
+                    .count()
+                == 1,
+        "variants must have at least one value, and all of the same type");
+    Optional<String> defaultVariant =
+        Optional.ofNullable(fields.get(DEFAULT_VARIANT)).map(Object::toString);
+    defaultVariant.ifPresent(name -> checkVariant(name, variants, "defaultVariant must be"));
+    Optional<Rule> targeting =
+        Optional.of(FlagJson.optionalObject(fields, TARGETING))
+            .filter(rule -> !rule.isEmpty())
+            .map(rules::parse);
+    targeting.ifPresent(
+        rule ->
+            RuleParser.literalResults(
+                rule, name -> checkVariant(name, variants, "targeting must return")));
+    Map<Object, Object> metadata = new HashMap<>(sharedMetadata);
+    metadata.putAll(FlagJson.optionalObject(fields, METADATA));
+    WorkMeter.hold(ENTRY_BYTES * metadata.size());
+    check(
+        metadata.values().stream()
+            .allMatch(
+                one -> one instanceof String || one instanceof Boolean || one instanceof Number),
+        "metadata must contain only strings, numbers and booleans");
+    return new Flag(enabled, variants, defaultVariant, targeting, metadata);
+  }
+
+  private static void checkVariant(String name, Map<?, ?> variants, String rule) {
+    if (!variants.containsKey(name)) {
+      throw new IllegalArgumentException(rule + " one of " + names(variants));
+    }
+  }
+
+  private static void check(boolean valid, String problem) {
+    if (!valid) {
+      throw new IllegalArgumentException(problem);
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package io.holdfast.formats.flags;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/** The flags that are plain properties, such as {@code features.express=true}. */
+public final class FlagProperties {
+  /** What their names start with. */
+  public static final String PREFIX = "features.";
+
+  private FlagProperties() {}
+
+  /** Reads the words that both MicroProfile Config and Spring accept; empty for other text. */
+  public static Optional<Boolean> truth(String text) {
+    return switch (text.strip().toLowerCase(Locale.ROOT)) {
+      case "true", "on", "yes", "1" -> Optional.of(true);
+      case "false", "off", "no", "0" -> Optional.of(false);
+      default -> Optional.empty();
+    };
+  }
+
+  /** The same without 0 and 1, which may as well be the values of a number. */
+  public static Optional<Boolean> word(String text) {
+    return truth(text).filter(any -> text.strip().length() > 1);
+  }
+}

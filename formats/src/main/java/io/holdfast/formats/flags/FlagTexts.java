@@ -1,0 +1,84 @@
+package io.holdfast.formats.flags;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The parts of flag definitions that could hold a secret: all but the names of flags and rules. */
+public final class FlagTexts {
+  private FlagTexts() {}
+
+  /** Splits a text into such parts; empty if it is not a document of flags. */
+  public static Optional<List<String>> of(String text) {
+    if (!FlagDocument.mayBeIn(text)) {
+      return Optional.empty();
+    }
+    FlagDocument document = FlagDocument.read(text);
+    if (document.written().values().stream().noneMatch(FlagTexts::isDefinition)) {
+      return Optional.empty();
+    }
+    List<String> parts = new ArrayList<>();
+    document
+        .json()
+        .forEach(
+            (name, value) -> {
+              if (name.equals(FlagDocument.FLAGS)) {
+                document.written().forEach((flag, fields) -> addFlag(flag, fields, parts));
+              } else if (name.equals(FlagDocument.EVALUATORS) && value instanceof Map<?, ?> rules) {
+                rules.forEach((rule, json) -> addRule(rule, json, parts));
+              } else {
+                addEntry(name, value, parts);
+              }
+            });
+    return Optional.of(parts);
+  }
+
+  private static boolean isDefinition(Object flag) {
+    return flag instanceof Map<?, ?> fields && fields.containsKey(FlagDocument.VARIANTS);
+  }
+
+  private static void addFlag(Object name, Object flag, List<String> parts) {
+    if (!isDefinition(flag)) {
+      addEntry(name, flag, parts);
+      return;
+    }
+    ((Map<?, ?>) flag)
+        .forEach(
+            (field, value) -> {
+              if (field.equals(FlagDocument.TARGETING)) {
+                addRule(field, value, parts);
+              } else if (value instanceof Map<?, ?> members) {
+                members.forEach((member, json) -> addEntry(member, json, parts));
+              } else {
+                addEntry(field, value, parts);
+              }
+            });
+  }
+
+  private static void addRule(Object name, Object rule, List<String> parts) {
+    if (rule instanceof Map<?, ?> || rule instanceof List<?>) {
+      parts.add(FlagJson.text(rule));
+      addStrings(rule, parts);
+    } else {
+      addEntry(name, rule, parts);
+    }
+  }
+
+  /** An object is a document of its own, which the line break shows. */
+  private static void addEntry(Object name, Object value, List<String> parts) {
+    boolean nested = value instanceof Map<?, ?> || value instanceof List<?>;
+    parts.add(FlagJson.text(name) + ": " + FlagJson.text(value) + (nested ? "\n" : ""));
+    addStrings(value, parts);
+  }
+
+  private static void addStrings(Object json, List<String> parts) {
+    if (json instanceof Map<?, ?> members) {
+      members.values().forEach(one -> addStrings(one, parts));
+    } else if (json instanceof List<?> elements) {
+      elements.forEach(one -> addStrings(one, parts));
+    } else if (json instanceof String text) {
+      parts.add(text);
+    }
+  }
+}
