@@ -58,6 +58,8 @@ public record Plan(
    * @param before empty for a new property
    * @param after empty for a removed property
    * @param problem why the application would reject the result
+   * @param flags present for the definitions of feature flags, unless they are masked; an empty
+   *     list if only their formatting changes
    */
   public record Change(
       String name,
@@ -65,13 +67,33 @@ public record Plan(
       Optional<Value> after,
       boolean secret,
       boolean restartRequired,
-      Optional<String> problem) {
+      Optional<String> problem,
+      Optional<List<FlagChange>> flags) {
+    /** Creates the change of a property that defines no feature flags. */
+    public Change(
+        String name,
+        Optional<Value> before,
+        Optional<Value> after,
+        boolean secret,
+        boolean restartRequired,
+        Optional<String> problem) {
+      this(name, before, after, secret, restartRequired, problem, Optional.empty());
+    }
+
     /** Plans are grouped by their changes, which mostly differ in the name. */
     @Override
     public int hashCode() {
       return name.hashCode();
     }
   }
+
+  /**
+   * What differs in one feature flag, in texts for people such as {@code 10%} and {@code 25%}.
+   *
+   * @param before empty for a new flag
+   * @param after empty for a removed flag
+   */
+  public record FlagChange(String name, Optional<String> before, Optional<String> after) {}
 
   /**
    * One side of a change.

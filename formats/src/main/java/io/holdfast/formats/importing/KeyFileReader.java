@@ -203,6 +203,9 @@ final class KeyFileReader {
     if (ExactFile.matches(documents)) {
       return ExactFile.read(documents.get(0));
     }
+    if (syntax == Syntax.JSON && options.names().isEmpty() && FlagFile.matches(documents)) {
+      return FlagFile.read(text);
+    }
     if (is(Format.CONSUL, false) || ConsulFile.matches(documents)) {
       return ConsulFile.read(documents, folder, options.stripPrefix(), warnings);
     }

@@ -1,5 +1,7 @@
 package io.holdfast.formats.keys;
 
+import io.holdfast.formats.flags.FlagTexts;
+import io.holdfast.formats.text.WorkMeter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -114,8 +116,20 @@ public final class Secrets {
     return false;
   }
 
-  /** Whether a value contains a named secret, a URL with credentials, or a token. */
+  /**
+   * Whether a value contains a named secret, a URL with credentials, or a token. The name of a
+   * feature flag in flagd's definitions does not count.
+   */
   public static boolean isIn(String value) {
+    return isInText(value)
+        && WorkMeter.part(
+            () ->
+                FlagTexts.of(value)
+                    .map(parts -> parts.stream().anyMatch(Secrets::isInText))
+                    .orElse(true));
+  }
+
+  private static boolean isInText(String value) {
     return inAnyForm(value, Secrets::hasSecret)
         || SecretForms.start(value, SecretForms.hasWebKey(value)) >= 0;
   }

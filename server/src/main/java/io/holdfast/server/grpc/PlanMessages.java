@@ -4,11 +4,13 @@ import com.google.common.collect.Lists;
 import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.holdfastpb.ApplicationPlan;
+import io.holdfast.api.holdfastpb.FlagChanges;
 import io.holdfast.api.holdfastpb.PlanOptions;
 import io.holdfast.api.holdfastpb.PlanResponse;
 import io.holdfast.api.holdfastpb.PlannedValue;
 import io.holdfast.api.holdfastpb.ProfilePlan;
 import io.holdfast.api.holdfastpb.PropertyChange;
+import io.holdfast.formats.flags.FlagChange;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.Layer;
@@ -108,6 +110,17 @@ public final class PlanMessages {
             .setProblem(change.problem().orElse(""));
     change.before().map(PlanMessages::value).ifPresent(message::setBefore);
     change.after().map(PlanMessages::value).ifPresent(message::setAfter);
+    change.flags().map(PlanMessages::flags).ifPresent(message::setFlags);
+    return message.build();
+  }
+
+  private static FlagChanges flags(List<FlagChange> changes) {
+    FlagChanges.Builder message = FlagChanges.newBuilder();
+    for (FlagChange change : changes) {
+      var flag = message.addChangesBuilder().setName(change.name());
+      change.before().ifPresent(flag::setBefore);
+      change.after().ifPresent(flag::setAfter);
+    }
     return message.build();
   }
 

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -149,17 +150,20 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     // Each kind has its own limit, so that no number of warnings or vetoes hides another refusal.
     Map<List<?>, Integer> counts = new HashMap<>();
     Set<Result> results = new LinkedHashSet<>();
-    for (Write write : writes) {
-      new SchemaChanges(this).check(write);
-      SortedWrite sorted = new SortedWrite(write);
-      for (String target : cache.index().targetsOf(write.ranges())) {
-        for (Result result : check(target, sorted, allWarnings)) {
+    Consumer<Result> collector =
+        result -> {
           List<?> kind = List.of(result.finding.violation(), result.refuses(), result.sharedLayer);
           if (counts.merge(kind, 1, Integer::sum) <= Finding.COUNT_MAX) {
             WorkMeter.hold(result.finding.heapBytes());
             results.add(result);
           }
-        }
+        };
+    for (Write write : writes) {
+      new SchemaChanges(this).check(write);
+      SortedWrite sorted = new SortedWrite(write);
+      new FlagCheck(this).check(write, collector);
+      for (String target : cache.index().targetsOf(write.ranges())) {
+        check(target, sorted, allWarnings).forEach(collector);
       }
     }
     return List.copyOf(results);
@@ -250,6 +254,9 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
               catalog
                   .place()
                   .ifPresent(place -> findings.addAll(application(catalog, place).ofStored()));
+              catalog
+                  .place()
+                  .ifPresent(place -> findings.addAll(new FlagCheck(this).ofStored(place)));
               catalog.json().ifPresent(json -> checkStored(json, findings));
             })
         .ifPresent(tooLarge -> findings.add(Finding.violation(target, "", tooLarge)));

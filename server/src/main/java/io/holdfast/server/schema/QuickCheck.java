@@ -40,7 +40,7 @@ public record QuickCheck(SchemaCache cache, Viewer viewer) {
     if (write.puts().isEmpty() && cache.index().isEmpty()) {
       return true;
     }
-    if (!write.isSmall() || write.touches(Catalog.KEYS)) {
+    if (!write.isSmall() || write.touches(Catalog.KEYS) || !FlagCheck.acceptsQuickly(write)) {
       return false;
     }
     Optional<Map<Octets, Optional<StoredValue>>> changes = write.byKey();

@@ -1,5 +1,6 @@
 package io.holdfast.server.service;
 
+import io.holdfast.formats.flags.FlagChange;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -57,14 +58,19 @@ public record Plan(
   /** The changes under one list of profiles, in which later ones take precedence. */
   public record Profile(List<String> profiles, List<Change> changes) {}
 
-  /** One property. */
+  /**
+   * One property.
+   *
+   * @param flags present for the definitions of feature flags, unless they are masked
+   */
   public record Change(
       String name,
       Optional<Value> before,
       Optional<Value> after,
       boolean secret,
       boolean restartRequired,
-      Optional<String> problem) {
+      Optional<String> problem,
+      Optional<List<FlagChange>> flags) {
     /** Plans are grouped by their changes, which mostly differ in the name. */
     @Override
     public int hashCode() {
@@ -79,7 +85,8 @@ public record Plan(
           after.map(Value::masked),
           true,
           restartRequired,
-          problem);
+          problem,
+          Optional.empty());
     }
   }
 

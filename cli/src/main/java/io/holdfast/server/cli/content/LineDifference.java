@@ -1,8 +1,12 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.formats.flags.FlagComparison;
+import io.holdfast.formats.flags.FlagDocument;
 import io.holdfast.formats.text.Utf8;
 import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.plan.PlanText;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +20,26 @@ public final class LineDifference {
    * @return lines with their ends: what went behind "- ", what came behind "+ "
    */
   public static String of(Optional<Bytes> before, Optional<Bytes> after) {
+    return before
+        .flatMap(old -> after.flatMap(now -> ofFlags(old.asUtf8(), now.asUtf8())))
+        .orElseGet(() -> ofLines(before, after));
+  }
+
+  /** Two versions of flag definitions are compared as in a plan, unless their flags are equal. */
+  private static Optional<String> ofFlags(String before, String after) {
+    return FlagDocument.mayBeIn(before) && FlagDocument.mayBeIn(after)
+        ? FlagComparison.of(before, after)
+            .filter(flags -> !flags.isEmpty())
+            .map(
+                flags ->
+                    flags.stream()
+                        .map(one -> new Plan.FlagChange(one.name(), one.before(), one.after()))
+                        .toList())
+            .map(flags -> PlanText.flags(flags, ""))
+        : Optional.empty();
+  }
+
+  private static String ofLines(Optional<Bytes> before, Optional<Bytes> after) {
     List<String> old = before.map(LineDifference::lines).orElse(List.of());
     List<String> now = after.map(LineDifference::lines).orElse(List.of());
     int shorter = Math.min(old.size(), now.size());

@@ -31,13 +31,26 @@ public final class PlanJson {
   }
 
   private static Map<String, Object> of(Plan.Change change) {
+    Map<String, Object> json =
+        JsonText.object(
+            "name", change.name(),
+            "before", change.before().map(PlanJson::of).orElse(null),
+            "after", change.after().map(PlanJson::of).orElse(null),
+            "secret", change.secret(),
+            "restart_required", change.restartRequired(),
+            "problem", change.problem().orElse(null));
+    change.flags().ifPresent(all -> json.put("flags", all.stream().map(PlanJson::of).toList()));
+    return json;
+  }
+
+  private static Map<String, Object> of(Plan.FlagChange flag) {
     return JsonText.object(
-        "name", change.name(),
-        "before", change.before().map(PlanJson::of).orElse(null),
-        "after", change.after().map(PlanJson::of).orElse(null),
-        "secret", change.secret(),
-        "restart_required", change.restartRequired(),
-        "problem", change.problem().orElse(null));
+        "name",
+        flag.name(),
+        "before",
+        flag.before().orElse(null),
+        "after",
+        flag.after().orElse(null));
   }
 
   private static Map<String, Object> of(Plan.Value value) {

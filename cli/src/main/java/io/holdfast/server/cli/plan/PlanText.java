@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A plan for people. */
 public final class PlanText {
@@ -55,7 +56,10 @@ public final class PlanText {
     StringBuilder text = new StringBuilder();
     for (Group group : groups(applications)) {
       text.append(TerminalText.line(group.heading())).append(":\n");
-      group.changes().forEach(one -> text.append(TerminalText.line(line(one))).append('\n'));
+      for (Plan.Change change : group.changes()) {
+        text.append(TerminalText.line(line(change))).append('\n');
+        change.flags().ifPresent(flags -> text.append(flags(flags, "      ")));
+      }
     }
     return text.toString();
   }
@@ -137,10 +141,12 @@ public final class PlanText {
     line.append(both ? "  ~ " : after.isPresent() ? "  + " : "  - ")
         .append(change.name())
         .append(": ");
-    if (both) {
-      line.append(value(before.get())).append(" -> ");
+    if (change.flags().isPresent()) {
+      line.append("feature flags");
+    } else {
+      line.append(both ? value(before.get()) + " -> " : "").append(value(last));
     }
-    line.append(value(last)).append("  (");
+    line.append("  (");
     if (both && !before.get().key().equals(last.key())) {
       line.append(before.get().key()).append(" -> ");
     }
@@ -149,6 +155,19 @@ public final class PlanText {
       line.append("  problem: ").append(change.problem().get());
     }
     return line.toString();
+  }
+
+  /** One line for each flag, with its end. */
+  public static String flags(List<Plan.FlagChange> flags, String indent) {
+    StringBuilder text = new StringBuilder(flags.isEmpty() ? indent + "(no flag changes)\n" : "");
+    for (Plan.FlagChange flag : flags) {
+      String sign = flag.before().isEmpty() ? "+ " : flag.after().isEmpty() ? "- " : "~ ";
+      String sides =
+          Stream.concat(flag.before().stream(), flag.after().stream())
+              .collect(Collectors.joining(" -> "));
+      text.append(indent).append(TerminalText.line(sign + flag.name() + ": " + sides)).append('\n');
+    }
+    return text.toString();
   }
 
   /** With its expansion, or a mask; not escaped. */

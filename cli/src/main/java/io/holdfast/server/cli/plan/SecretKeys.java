@@ -139,6 +139,12 @@ public final class SecretKeys {
         change.after().map(shown),
         secret || change.secret(),
         change.restartRequired(),
-        change.problem());
+        change.problem(),
+        change.flags().filter(any -> !secret && !isExpanded(change)));
+  }
+
+  private static boolean isExpanded(Plan.Change change) {
+    return Stream.concat(change.before().stream(), change.after().stream())
+        .anyMatch(value -> value.expanded().isPresent());
   }
 }

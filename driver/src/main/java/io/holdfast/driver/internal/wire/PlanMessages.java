@@ -1,6 +1,7 @@
 package io.holdfast.driver.internal.wire;
 
 import io.holdfast.api.holdfastpb.ApplicationPlan;
+import io.holdfast.api.holdfastpb.FlagChange;
 import io.holdfast.api.holdfastpb.PlanOptions;
 import io.holdfast.api.holdfastpb.PlanResponse;
 import io.holdfast.api.holdfastpb.PlannedValue;
@@ -66,7 +67,18 @@ public final class PlanMessages {
         change.hasAfter() ? Optional.of(value(change.getAfter())) : Optional.empty(),
         change.getSecret(),
         change.getRestartRequired(),
-        RolloutMessages.unlessEmpty(change.getProblem()));
+        RolloutMessages.unlessEmpty(change.getProblem()),
+        change.hasFlags()
+            ? Optional.of(
+                change.getFlags().getChangesList().stream().map(PlanMessages::flag).toList())
+            : Optional.empty());
+  }
+
+  private static Plan.FlagChange flag(FlagChange change) {
+    return new Plan.FlagChange(
+        change.getName(),
+        change.hasBefore() ? Optional.of(change.getBefore()) : Optional.empty(),
+        change.hasAfter() ? Optional.of(change.getAfter()) : Optional.empty());
   }
 
   private static Plan.Value value(PlannedValue value) {

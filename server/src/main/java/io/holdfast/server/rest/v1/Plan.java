@@ -62,7 +62,16 @@ public record Plan(
       @Schema(description = "Absent for a removed property.") Value after,
       boolean secret,
       boolean restartRequired,
-      @Schema(description = "Why the application would reject the result.") String problem) {}
+      @Schema(description = "Why the application would reject the result.") String problem,
+      @Schema(description = "For feature flag definitions. Empty if only their formatting changes.")
+          List<FlagChange> flags) {}
+
+  /** What differs in one feature flag. */
+  @Schema(name = "FlagChange")
+  public record FlagChange(
+      String name,
+      @Schema(description = "For people, such as 10%. Absent for a new flag.") String before,
+      @Schema(description = "Absent for a removed flag.") String after) {}
 
   /** One side of a change. */
   @Schema(name = "PlannedValue")
@@ -88,7 +97,19 @@ public record Plan(
         change.hasAfter() ? value(change.getAfter()) : null,
         change.getSecret(),
         change.getRestartRequired(),
-        emptyToNull(change.getProblem()));
+        emptyToNull(change.getProblem()),
+        change.hasFlags() ? flags(change) : null);
+  }
+
+  private static List<FlagChange> flags(PropertyChange change) {
+    return change.getFlags().getChangesList().stream()
+        .map(
+            one ->
+                new FlagChange(
+                    one.getName(),
+                    one.hasBefore() ? one.getBefore() : null,
+                    one.hasAfter() ? one.getAfter() : null))
+        .toList();
   }
 
   private static Value value(PlannedValue value) {

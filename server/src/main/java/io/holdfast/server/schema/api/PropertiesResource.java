@@ -63,7 +63,9 @@ public class PropertiesResource {
           String dialect,
       @Schema(description = "Such as a profile that does not exist.") List<String> warnings,
       @Schema(description = "The temporary changes that are not undone yet.")
-          List<DeadlineBody> deadlines) {}
+          List<DeadlineBody> deadlines,
+      @Schema(description = "The feature flags that the properties give. Absent if there are none.")
+          List<FeatureFlag> flags) {}
 
   /** One property. */
   public record Property(
@@ -172,7 +174,8 @@ public class PropertiesResource {
         .thenCompose(
             found ->
                 file.isEmpty()
-                    ? CompletableFuture.completedStage(Response.ok(of(found, reveal)).build())
+                    ? flagsIn(found, reveal)
+                        .thenApply(flags -> Response.ok(of(found, reveal, flags)).build())
                     : exchange
                         .work(
                             found.getSerializedSize(),
@@ -183,6 +186,18 @@ public class PropertiesResource {
                                     Objects.requireNonNullElse(envPrefix, "")))
                         .thenApply(
                             written -> response(written, file.get(), found.getWarningsList())));
+  }
+
+  private CompletionStage<List<FeatureFlag>> flagsIn(PropertiesResponse found, boolean reveal) {
+    List<EffectiveProperty> sources =
+        found.getPropertiesList().stream()
+            .filter(one -> FeatureFlag.isSource(one, reveal))
+            .toList();
+    return sources.isEmpty()
+        ? CompletableFuture.completedStage(List.of())
+        : exchange.work(
+            sources.stream().mapToInt(EffectiveProperty::getSerializedSize).sum(),
+            () -> FeatureFlag.of(sources));
   }
 
   private static ValuesFile.Format format(String name) {
@@ -221,7 +236,8 @@ public class PropertiesResource {
     return response.build();
   }
 
-  private static EffectiveProperties of(PropertiesResponse found, boolean reveal) {
+  private static EffectiveProperties of(
+      PropertiesResponse found, boolean reveal, List<FeatureFlag> flags) {
     return new EffectiveProperties(
         found.getHeader().getRevision(),
         List.copyOf(found.getLayersList()),
@@ -234,7 +250,8 @@ public class PropertiesResource {
         List.copyOf(found.getUncheckedList()),
         emptyToNull(found.getDialect()),
         List.copyOf(found.getWarningsList()),
-        found.getDeadlinesList().stream().map(DeadlineBody::of).toList());
+        found.getDeadlinesList().stream().map(DeadlineBody::of).toList(),
+        flags.isEmpty() ? null : flags);
   }
 
   private static Property of(EffectiveProperty property, String group, boolean reveal) {

@@ -1,6 +1,9 @@
 package io.holdfast.server.schema.application;
 
 import com.google.common.collect.Lists;
+import io.holdfast.formats.flags.FlagChange;
+import io.holdfast.formats.flags.FlagComparison;
+import io.holdfast.formats.flags.FlagDocument;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.JoinedLists;
 import io.holdfast.formats.keys.Secrets;
@@ -79,6 +82,7 @@ public final class Comparison {
   /** The changed keys with a secret that is hidden, or keeps its value. */
   private final Set<String> keysWithSecrets = new HashSet<>();
 
+  private final Map<List<String>, Optional<List<FlagChange>>> flagChanges = new HashMap<>();
   private final Set<String> affectedLayers = new LinkedHashSet<>();
 
   /**
@@ -251,7 +255,8 @@ public final class Comparison {
                 Optional.ofNullable(
                     invalid.containsKey(name) || from.isEmpty()
                         ? invalid.remove(name)
-                        : unreadable.get(from.get().key()))));
+                        : unreadable.get(from.get().key())),
+                name.equals(FlagDocument.PROPERTY) ? flagChanges(from, to) : Optional.empty()));
       }
     }
     if (!invalid.isEmpty()) {
@@ -266,6 +271,18 @@ public final class Comparison {
     noteKeys(former, examined);
     noteKeys(next, examined);
     return changes;
+  }
+
+  /** Many profiles have the same definitions, and parsing them holds much more than the result. */
+  private Optional<List<FlagChange>> flagChanges(
+      Optional<Plan.Value> from, Optional<Plan.Value> to) {
+    return flagChanges.computeIfAbsent(
+        List.of(textOf(from), textOf(to)),
+        texts -> WorkMeter.part(() -> FlagComparison.of(texts.get(0), texts.get(1))));
+  }
+
+  private static String textOf(Optional<Plan.Value> side) {
+    return side.flatMap(one -> one.expanded().or(one::value)).orElse("");
   }
 
   private void noteKeys(Side side, Set<String> examined) {
@@ -346,13 +363,17 @@ public final class Comparison {
             change.after(),
             true,
             change.restartRequired(),
-            change.problem())
+            change.problem(),
+            change.flags())
         : change.masked();
   }
 
   /** What it takes until the response is sent, about. */
   public static long heapBytes(Plan.Change change) {
     long chars = (long) change.name().length() + change.problem().orElse("").length();
+    for (FlagChange flag : change.flags().orElse(List.of())) {
+      chars += CHANGE_BYTES / COPIES + flag.toString().length();
+    }
     return CHANGE_BYTES + COPIES * (chars + chars(change.before()) + chars(change.after()));
   }
 

@@ -1,5 +1,7 @@
 package io.holdfast.server.schema.application;
 
+import io.holdfast.formats.flags.FlagDocument;
+import io.holdfast.formats.flags.FlagProperties;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.layers.Application;
@@ -187,6 +189,16 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
                 .count()
             > 1
         && !isOverridden(name);
+  }
+
+  /** Whether the application has the OpenFeature provider, which reads all flag properties. */
+  public boolean hasFlagProvider() {
+    return declarationsOf(FlagDocument.PROPERTY).stream()
+        .anyMatch(one -> one.javaType().contains("FlagdDocument"));
+  }
+
+  boolean readsAsFlag(String name) {
+    return name.startsWith(FlagProperties.PREFIX) && hasFlagProvider();
   }
 
   /** Whether anything shows that the application reads this name. */

@@ -193,6 +193,7 @@ final class SmallRyeDeclarations extends Declarations {
         || isListOfGroups(name)
         || provided.contains(name)
         || defined.contains(name)
+        || readsAsFlag(name)
         || OF_RUNTIME.matcher(name).matches()
         || isOverridden(name);
   }

@@ -155,6 +155,7 @@ final class SpringDeclarations extends Declarations {
     return !declarationsOf(name).isEmpty()
         || isProvided(name)
         || defined.contains(SpringNames.letters(name))
+        || readsAsFlag(name)
         || isOverridden(name)
         || (!isInMapping(name)
             && BoundNames.elements(name).stream().limit(1).anyMatch(OF_FRAMEWORK::contains));

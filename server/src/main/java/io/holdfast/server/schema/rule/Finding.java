@@ -21,6 +21,8 @@ public record Finding(String key, String property, String message, boolean viola
     ADVISORY,
     /** A boolean that is neither true nor false. A write returns this warning. */
     UNKNOWN_BOOLEAN,
+    /** A feature flag that may not work as intended. A write returns this warning. */
+    FLAG,
     /** It names what was probably meant. A refusal includes this warning. */
     SUGGESTION,
     OTHER
@@ -71,6 +73,7 @@ public record Finding(String key, String property, String message, boolean viola
       case OVERRIDDEN -> Optional.of(property + SET_ABOVE_STORE);
       case ADVISORY -> Optional.of(property + " has an invalid value" + IF_READ);
       case UNKNOWN_BOOLEAN -> Optional.of(property + " " + READ_AS_FALSE);
+      case FLAG -> Optional.of(message);
       case SUGGESTION, OTHER -> Optional.empty();
     };
   }

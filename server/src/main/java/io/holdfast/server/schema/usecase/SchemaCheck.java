@@ -21,7 +21,9 @@ import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.Catalog;
+import io.holdfast.server.schema.FlagCheck;
 import io.holdfast.server.schema.FullCheck;
 import io.holdfast.server.schema.QuickCheck;
 import io.holdfast.server.schema.SchemaCache;
@@ -83,7 +85,7 @@ public final class SchemaCheck implements WriteCheck {
       return next.proceed(request);
     }
     updates.includeCurrentBatch();
-    List<Write> writes = Write.outcomesOf(write, cache.index()::concerns);
+    List<Write> writes = Write.outcomesOf(write, this::concerns);
     if (writes.isEmpty()) {
       return next.proceed(request);
     }
@@ -137,6 +139,10 @@ public final class SchemaCheck implements WriteCheck {
                         return result;
                       });
             });
+  }
+
+  private boolean concerns(KeyRange written) {
+    return cache.index().concerns(written) || FlagCheck.concerns(cache.index(), written);
   }
 
   private static boolean putsSchema(List<Write> writes) {
@@ -221,7 +227,7 @@ public final class SchemaCheck implements WriteCheck {
 
   private Checked checkFully(StoreView store, Caller viewer, Operation write) {
     FullCheck check = new FullCheck(store, cache, new Viewer(member.applier().auth(), viewer));
-    List<Write> writes = Write.outcomesOf(write, cache.index()::concerns);
+    List<Write> writes = Write.outcomesOf(write, this::concerns);
     // The check of an earlier write may have read what this one was missing.
     if (new QuickCheck(cache, check.viewer()).accepts(writes)) {
       return new Checked(List.of(), check.viewer(), Set.of());

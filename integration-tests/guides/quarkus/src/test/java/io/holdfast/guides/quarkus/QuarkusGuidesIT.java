@@ -89,7 +89,8 @@ class QuarkusGuidesIT {
     url = "etcd://root@" + address;
     Properties login = new Properties();
     login.setProperty("password", PASSWORD);
-    store = Drivers.connect(url, login);
+    store = Drivers.connect(url + "&overrideSchema=true", login);
+    store.put("config/orders/flagd", "{\"flags\":{\"express-checkout\":{}}}");
     coordination = Coordination.of(store, "orders", "prod");
     leaving = instance(url, 0, "-Dslow.every=1s");
     staying = instance(url, HTTP_PORT, "-Dslow.every=off");
@@ -105,6 +106,7 @@ class QuarkusGuidesIT {
             "-Dholdfast.config.url=" + url,
             "-Dholdfast.config.driver.password=" + PASSWORD,
             "-Dholdfast.config.startup-timeout=2m",
+            "-Dholdfast.config.publish-schema=" + (port == HTTP_PORT),
             "-Dquarkus.http.port=" + port,
             "-Dquarkus.grpc.clients.store.port=" + TLS_PORT,
             "-Dstore.password=" + PASSWORD,
@@ -163,12 +165,13 @@ class QuarkusGuidesIT {
         Files.readString(Flavor.launcher().resolveSibling("docs/guides/feature-flags.md"));
     String definitions = page.replaceFirst("(?s).*?```json\n(.*?)```.*", "$1");
     BooleanSupplier express = () -> get("/checkout?id=al&email=al@example.com").equals("express");
+    staying.await("DISABLED; starting without it");
     assertFalse(express.getAsBoolean());
     store.put("config/orders/flagd", definitions);
     await(express);
-    store.put("config/orders/flagd", definitions.replace("ENABLED", "OFF"));
+    store.put("config/orders/flagd", definitions.replace(": \"off\"", ": \"of\""));
     // This instance has never evaluated a flag.
-    leaving.await("invalid flag express-checkout: state must be");
+    leaving.await("invalid flag express-checkout: defaultVariant must be");
     await(() -> send("/q/health").body().contains("1 rejected"));
     assertTrue(express.getAsBoolean());
     assertFalse(send("/q/health").body().contains("restart required"), QuarkusGuidesIT::logs);
@@ -176,6 +179,20 @@ class QuarkusGuidesIT {
     await(() -> !express.getAsBoolean());
     store.put("config/orders/features/express-checkout", "true");
     await(express);
+    await(
+        () ->
+            Administration.of(store)
+                    .schemas()
+                    .properties("config/", "orders", List.of(), false)
+                    .properties()
+                    .stream()
+                    .filter(
+                        one ->
+                            one.name().equals("flagd")
+                                ? one.declared().isPresent()
+                                : one.name().startsWith("features.") && !one.unknown())
+                    .count()
+                == 2);
   }
 
   @Test

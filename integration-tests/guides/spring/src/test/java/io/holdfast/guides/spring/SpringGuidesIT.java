@@ -1,17 +1,24 @@
 package io.holdfast.guides.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.openfeature.sdk.Client;
 import dev.openfeature.sdk.EvaluationContext;
 import dev.openfeature.sdk.MutableContext;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.ApplicationProperties;
 import io.holdfast.driver.coordination.Coordination;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.Cluster;
 import io.holdfast.harness.Flavor;
+import io.holdfast.openfeature.HoldfastProvider;
 import io.holdfast.spring.HoldfastConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,12 +131,57 @@ class SpringGuidesIT {
     await("the property", () -> flags.getIntegerValue("page-size", 0) == 7);
     store.put("config/orders/flagd", definitions);
     await("the definition", () -> flags.getBooleanValue("express-checkout", false, staff));
-    store.put("config/orders/flagd", definitions.replace("ENABLED", "OFF"));
+    String invalid =
+        definitions
+            .replace("ENABLED", "OFF")
+            .replace(
+                "\"flags\": {",
+                "'flags':{'size':{'state':'ENABLED','variants':{'a':3},'defaultVariant':'a'},")
+            .replace('\'', '"');
+    assertThrows(HoldfastException.class, () -> store.put("config/orders/flagd", invalid));
+    try (Connection forced =
+        Drivers.connect(
+            "etcd://" + cluster.endpoints() + "?overrideSchema=true&requestTimeout=1m")) {
+      forced.put("config/orders/flagd", invalid);
+    }
     await("the rejection", () -> !config.rejected().isEmpty());
     assertTrue(flags.getBooleanValue("express-checkout", false, staff));
     assertEquals(Set.of(), config.restartRequired());
     store.delete("config/orders/flagd");
     await("the deletion", () -> !flags.getBooleanValue("express-checkout", false, staff));
+    assertStartsWithoutTheInvalidFlag(invalid, staff);
+  }
+
+  private static void assertStartsWithoutTheInvalidFlag(String invalid, EvaluationContext staff) {
+    String url = "etcd://" + cluster.endpoints();
+    try (Connection forced = Drivers.connect(url + "?overrideSchema=true&requestTimeout=1m")) {
+      forced.put("config/late/flagd", invalid);
+      try (ConfigurableApplicationContext late =
+          instance(
+              "spring.config.import=holdfast:" + url,
+              "spring.application.name=late",
+              "holdfast.config.publish-schema=true",
+              "holdfast.discovery.register=false")) {
+        HoldfastProvider provider = late.getBean(HoldfastProvider.class);
+        BooleanSupplier express =
+            () -> provider.getBooleanEvaluation("express-checkout", false, staff).getValue();
+        assertEquals(3, provider.getIntegerEvaluation("size", 0, staff).getValue());
+        assertFalse(express.getAsBoolean());
+        forced.put("config/late/flagd", invalid.replace("OFF", "ENABLED"));
+        await("the correction", express);
+        await("the schema", () -> properties(forced).anyMatch(one -> one.declared().isPresent()));
+        forced.put("config/late/features/fast", "true");
+        assertTrue(properties(forced).noneMatch(ApplicationProperties.Property::unknown));
+      }
+    }
+  }
+
+  private static Stream<ApplicationProperties.Property> properties(Connection store) {
+    return Administration.of(store)
+        .schemas()
+        .properties("config/", "late", List.of(), false)
+        .properties()
+        .stream();
   }
 
   @Test

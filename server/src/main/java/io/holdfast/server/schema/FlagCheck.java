@@ -1,0 +1,230 @@
+package io.holdfast.server.schema;
+
+import com.google.common.primitives.Bytes;
+import io.holdfast.formats.flags.FlagDocument;
+import io.holdfast.formats.flags.FlagProperties;
+import io.holdfast.formats.keys.Literals;
+import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.StoredClaim;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.schema.application.Declarations;
+import io.holdfast.server.schema.application.FlagValues;
+import io.holdfast.server.schema.rule.Finding;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Checks feature flags: definitions by the parser of the OpenFeature provider, and the properties
+ * below {@code features} by their earlier values. A flag's own key needs no schema; the entries of
+ * a document are checked if its application has one. Used once.
+ */
+public final class FlagCheck {
+  private static final long KEY_STEPS_MAX = 300_000_000;
+  private static final byte[] DEFINITIONS = FlagDocument.PROPERTY.getBytes(StandardCharsets.UTF_8);
+  private static final byte[] PROPERTIES = "features".getBytes(StandardCharsets.UTF_8);
+
+  private final FullCheck check;
+  private final StoreView values;
+  private final Map<String, Mode> modes = new HashMap<>();
+
+  FlagCheck(FullCheck check) {
+    this.check = check;
+    this.values = check.viewer().restrict(check.store());
+  }
+
+  /** Whether a key may be a flag's own. It is asked for every write. */
+  public static boolean concerns(SchemaIndex index, KeyRange written) {
+    return written.isSingle()
+        && namesFlags(written.start())
+        && Planner.layerOf(index, Optional.empty(), Octets.of(written.start())).isPresent();
+  }
+
+  private static boolean namesFlags(byte[] text) {
+    return Bytes.indexOf(text, DEFINITIONS) >= 0 || Bytes.indexOf(text, PROPERTIES) >= 0;
+  }
+
+  /** Whether a small write certainly needs no such check: it sets flags only to true or false. */
+  static boolean acceptsQuickly(Write write) {
+    return write.puts().stream()
+        .filter(FlagCheck::mayHaveFlags)
+        .allMatch(
+            put ->
+                Bytes.indexOf(put.key().bytes(), DEFINITIONS) < 0
+                    && FlagProperties.truth(new String(put.value(), StandardCharsets.UTF_8))
+                        .isPresent());
+  }
+
+  private static boolean mayHaveFlags(Command.Put put) {
+    return !Catalog.KEYS.contains(put.key())
+        && (namesFlags(put.key().bytes()) || namesFlags(put.value()));
+  }
+
+  /** Reports what a write would do to flags. A value that stays the same is not checked again. */
+  void check(Write write, Consumer<FullCheck.Result> results) {
+    List<Command.Put> puts = write.puts().stream().filter(FlagCheck::mayHaveFlags).toList();
+    if (puts.isEmpty()) {
+      return;
+    }
+    Map<Octets, StoredValue> written = KeyState.EMPTY.after(write).values();
+    for (Command.Put put : puts) {
+      Octets key = Octets.of(put.key().bytes());
+      Optional<Layer> layer = Planner.layerOf(check.cache().index(), Optional.empty(), key);
+      if (layer.isPresent() && written.containsKey(key)) {
+        Mode mode =
+            modes.computeIfAbsent(
+                layer.get().owner().target(), target -> Catalog.modeOf(check.store(), target));
+        if (mode != Mode.OFF) {
+          findings(layer.get(), key, written.get(key), true)
+              .forEach(one -> results.accept(new FullCheck.Result(one, mode, Optional.empty())));
+        }
+      }
+    }
+  }
+
+  /** What is wrong with the flags in an application's own layers. */
+  List<Finding> ofStored(ApplicationKeys place) {
+    List<Finding> findings = new ArrayList<>();
+    for (String prefix : place.ownPrefixes()) {
+      values.forEach(
+          KeyRange.prefix(prefix),
+          true,
+          pair -> {
+            if ((namesFlags(pair.key()) || namesFlags(pair.value()))
+                && findings.size() < Finding.COUNT_MAX) {
+              Octets key = Octets.of(pair.key());
+              Optional<Layer> layer = Layer.of(key.toString(), place.root());
+              WorkMeter.part(() -> stored(key))
+                  .filter(any -> layer.isPresent())
+                  .ifPresent(value -> findings.addAll(findings(layer.get(), key, value, false)));
+            }
+          });
+    }
+    return findings;
+  }
+
+  private List<Finding> findings(Layer layer, Octets key, StoredValue value, boolean isWrite) {
+    List<Finding> findings = new ArrayList<>();
+    Limit.attempt(
+            KEY_STEPS_MAX,
+            () -> {
+              Optional<StoredValue> before = isWrite ? stored(key) : Optional.empty();
+              if (before.filter(value::sameAs).isEmpty()) {
+                new KeyCheck(layer, key.toString(), value, before).run(findings);
+              }
+            })
+        .filter(any -> key.toString().endsWith(FlagDocument.PROPERTY))
+        .ifPresent(tooLarge -> findings.add(Finding.violation(key.toString(), "", tooLarge)));
+    return findings;
+  }
+
+  private Optional<StoredValue> stored(Octets key) {
+    return Optional.ofNullable(KeyState.read(values, key).values().get(key));
+  }
+
+  /** The check of one key. */
+  private final class KeyCheck {
+    private final Layer layer;
+    private final String key;
+    private final StoredValue value;
+    private final Optional<KeyProperties> before;
+
+    KeyCheck(Layer layer, String key, StoredValue value, Optional<StoredValue> before) {
+      this.layer = layer;
+      this.key = key;
+      this.value = value;
+      this.before = before.map(one -> new KeyProperties(key, layer.prefix(), one));
+    }
+
+    void run(List<Finding> findings) {
+      KeyProperties properties = new KeyProperties(key, layer.prefix(), value);
+      // With a JSON content type, the definitions are both a value and a document.
+      boolean isOwnKey = properties.whole().name().equals(FlagDocument.PROPERTY);
+      for (StoredClaim claim : isOwnKey ? List.of(properties.whole()) : properties.claims()) {
+        String text = claim.property().value();
+        if (claim.rank().inDocument() && earlierValues(claim).contains(text)) {
+          continue;
+        }
+        if (claim.name().equals(FlagDocument.PROPERTY)) {
+          findings.addAll(ofDefinitions(text));
+        } else if (claim.name().startsWith(FlagProperties.PREFIX) && !isExpanded(text)) {
+          FlagValues.doubt(
+                  text, () -> Stream.concat(earlierValues(claim).stream(), otherValues(claim)))
+              .ifPresent(doubt -> findings.add(warning(claim.name(), claim.name() + doubt)));
+        }
+      }
+    }
+
+    private boolean isExpanded(String text) {
+      return !value.isLiteral() && Literals.isExpanded(text);
+    }
+
+    private List<Finding> ofDefinitions(String text) {
+      List<String> problems = FlagDocument.read(text).problems();
+      if (problems.isEmpty()) {
+        return List.of();
+      }
+      if (isExpanded(text)) {
+        return List.of(
+            warning(
+                FlagDocument.PROPERTY,
+                "flagd is valid only if its references make it so: " + problems.get(0)));
+      }
+      // Without the provider, a property of this name may be something else.
+      if (text.indexOf('{') < 0 && !text.contains("variants") && !hasProvider()) {
+        return List.of(warning(FlagDocument.PROPERTY, "flagd is not a JSON document of flags"));
+      }
+      return problems.stream()
+          .limit(Finding.COUNT_MAX)
+          .map(problem -> Finding.violation(key, FlagDocument.PROPERTY, problem))
+          .toList();
+    }
+
+    private boolean hasProvider() {
+      return check.catalog(layer.owner().target()).versions().stream()
+          .limit(1)
+          .flatMap(one -> check.cache().parsed(check.store(), one).declarations().stream())
+          .anyMatch(Declarations::hasFlagProvider);
+    }
+
+    private Finding warning(String property, String message) {
+      return new Finding(key, property, message, false, Finding.Topic.FLAG);
+    }
+
+    /** What this key gave the property before the write. */
+    private List<String> earlierValues(StoredClaim claim) {
+      return before
+          .map(
+              one ->
+                  claim.rank().inDocument()
+                      ? one.valuesOf(claim.name())
+                      : List.of(one.whole().property().value()))
+          .orElse(List.of());
+    }
+
+    /** What the property's other keys hold, in this layer and in the base layer. */
+    private Stream<String> otherValues(StoredClaim claim) {
+      String path = PropertyName.toPath(claim.name(), true).orElse(claim.name());
+      return Stream.of(layer.prefix(), layer.owner().target())
+          .flatMap(
+              prefix ->
+                  Stream.of(path, claim.name(), claim.name().replaceFirst("\\.", "/"))
+                      .map(name -> prefix + name))
+          .distinct()
+          .filter(other -> !other.equals(key))
+          .flatMap(other -> stored(Octets.utf8(other)).flatMap(StoredValue::plainText).stream());
+    }
+  }
+}

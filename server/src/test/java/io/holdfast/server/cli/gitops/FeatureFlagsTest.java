@@ -1,0 +1,166 @@
+package io.holdfast.server.cli.gitops;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.holdfast.driver.Bytes;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.server.schema.SchemaStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Feature flags in checks, plans, drafts and the history. Each test has its own application. */
+@Tag("unit")
+@Tag("slow")
+@Timeout(300)
+class FeatureFlagsTest extends GitOpsFixture {
+  private static final String FLAG =
+      """
+      "%s": {
+        "state": "ENABLED",
+        "variants": {"on": true, "off": false},
+        "defaultVariant": "off",
+        "targeting": {"fractional": [["on", %d], ["off", %d]]}
+      }""";
+
+  @BeforeEach
+  void useTheDefaultRoot() {
+    prefix = "config/";
+  }
+
+  /** Forty flags, of which the first and the last have this percentage. */
+  private static String flags(int percent) {
+    return IntStream.range(0, 38)
+        .mapToObj(one -> FLAG.formatted("flag-" + one, 50, 50))
+        .collect(
+            Collectors.joining(
+                ",\n",
+                "{\"flags\": {\n"
+                    + FLAG.formatted("express-checkout", percent, 100 - percent)
+                    + ",",
+                ",\n" + FLAG.formatted("password-reset", percent, 100 - percent) + "}}\n"));
+  }
+
+  private static String withTypo() {
+    return flags(10).replaceFirst("\"off\",\n", "\"of\",\n");
+  }
+
+  private String refusal(String key, String value) {
+    HoldfastException refused = assertThrows(HoldfastException.class, () -> put(key, value));
+    assertEquals(ErrorState.SCHEMA_VIOLATION, refused.errorState());
+    return refused.getMessage();
+  }
+
+  private void publishProvider(String application) {
+    String schema =
+        SchemaStore.shop("", "'name':'flagd','type':'unchecked','javaType':'FlagdDocument'");
+    Administration.of(store)
+        .schemas()
+        .set(prefix + application + "/", Bytes.utf8(schema.replace("shop", application)));
+  }
+
+  private Result draft(String application, String options) {
+    return admin("draft create next --force --application=" + application + " " + options);
+  }
+
+  @Test
+  void anInvalidDefinitionIsRefusedWithoutASchema() throws IOException {
+    for (String key :
+        List.of("bare/flagd", "bare,prod/flagd", "bare/%prod.flagd", "application/flagd")) {
+      String message = refusal(key, withTypo());
+      assertTrue(message.contains("flag express-checkout: defaultVariant must be one of"), message);
+    }
+    assertTrue(refusal("bare/flagd", "{\"flags\": {},}").contains("malformed JSON at line 1"));
+    put("bare/flagd", "localhost:8013");
+    put("bare/flagd", flags(10).replace("10]", "${share}]"));
+    put("bare/flagd.backup", withTypo());
+    store.put("elsewhere/flagd", withTypo());
+
+    Path file = Files.writeString(work.resolve("flags.json"), withTypo());
+    draft("bare", "--file=" + file).exits(1).says("defaultVariant must be one of");
+    draft("bare", "--override-schema --file=" + file).exits(0);
+  }
+
+  @Test
+  void aSchemaExtendsTheCheckToDocumentsAndStoredValues() {
+    publishProvider("known");
+    refusal("known/flagd", "flags.json");
+    refusal("known/application.yaml", "flagd: |\n" + withTypo().indent(2));
+    put("known/application.yaml", "flagd: |\n" + flags(10).indent(2));
+
+    admin("schema mode config/known/ warn").exits(0);
+    put("known/flagd", withTypo());
+    admin("schema mode config/known/ enforce").exits(0);
+    put("known/flagd", withTypo());
+    admin("schema check config/known/").exits(1).says("invalid flag express-checkout");
+  }
+
+  @Test
+  void aPropertyOfTheWrongTypeGetsAWarning() {
+    publishProvider("typed");
+    put("typed/features/fast", "true");
+    put("typed/features/size", "3");
+    for (String typo : List.of("flase", "fals", "Treu", "truee", "\"true\"")) {
+      draft("typed", "--set=features.express=" + typo).exits(0).says("is not a boolean");
+    }
+    draft("typed", "--profile=prod --set=features.fast=enabled --set=features.size=many")
+        .exits(0)
+        .says("features.fast is no longer a boolean", "features.size is no longer a number");
+    draft("typed", "--set=features.fast=off --set=features.size=4 --set=features.color=blue")
+        .exits(0)
+        .omits("warning");
+    draft("typed", "--set=other=1").says("other is not a known property");
+  }
+
+  @Test
+  void theHistoryShowsAChangeFlagByFlag() {
+    put("told/flagd", flags(10));
+    put("told/flagd", flags(25));
+    Result history = admin("config history told --limit=1").exits(0);
+    assertEquals(
+        """
+          told in all profiles:
+            ~ flagd: feature flags  (config/told/flagd)
+                ~ express-checkout: 10% -> 25%
+                ~ password-reset: 10% -> 25%
+        """,
+        history.out().substring(history.out().indexOf('\n') + 1));
+    admin("config history told --limit=1 -w json").says("\"before\":\"10%\"");
+
+    put(
+        "told/flagd",
+        flags(25).replace("true, \"off\": false", "\"db://a:hunter@b\", \"off\": \"\""));
+    admin("config history told --limit=1 -w json").omits("hunter");
+    admin("config history told --limit=1 --reveal").says("~ flag-0: variants", "hunter");
+  }
+
+  @Test
+  void aFileOfFlagsGoesThroughAnApproval() throws IOException {
+    put("guarded/flagd", flags(10));
+    requireApproval("guarded/");
+    Path file = Files.writeString(work.resolve("flags.json"), flags(25).replace("\n", "\r\n"));
+    Result draft = draft("guarded", "--file=" + file).exits(0);
+    draft.says(
+        "config/guarded/flagd\n~ express-checkout: 10% -> 25%\n~ password-reset: 10% -> 25%\n");
+    assertTrue(draft.out().length() + draft.err().length() < 1000, draft::toString);
+    admin("draft approve next@guarded " + user("ann", "guarded", "approver", "*")).exits(0);
+    admin("rollout start next@guarded").exits(0);
+    assertEquals(List.of("flagd"), List.copyOf(properties("guarded").keySet()));
+    assertEquals(Files.readString(file), properties("guarded").get("flagd"));
+
+    Result flattened = draft("guarded", "--names=properties --file=" + file).exits(0);
+    assertFalse(flattened.out().contains("guarded/flagd"), flattened::toString);
+  }
+}
