@@ -122,6 +122,14 @@ class ConsoleIT {
     visit("application");
   }
 
+  /** It leaves a draft that waits for approval, so this visit has a store of its own. */
+  @Test
+  void featureFlagsAreSwitchedAndReviewed(@TempDir Path folder) {
+    try (Cluster single = Cluster.start(Flavor.HOLDFAST, 1, folder)) {
+      browser.visit("http://" + address(single.member(0)), "flags");
+    }
+  }
+
   @Test
   void aDraftIsApprovedAndRolledOut() {
     visit("rollouts");

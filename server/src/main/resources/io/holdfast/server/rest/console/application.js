@@ -2,6 +2,7 @@
 import {describe, encryptionBadge, isReadable} from './catalog.js';
 import {coordinationTab} from './coordination.js';
 import {address, ask, bar, element, field, input, note} from './dom.js';
+import {flagsTab} from './flags.js';
 import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportScopes, reportsNote, restartBanner} from './instances.js';
 import {textTab} from './lines.js';
 import {livePart} from './live.js';
@@ -20,6 +21,7 @@ import {importTab} from './transfer.js';
 const TABS = {
   properties: {title: 'Properties', render: propertiesTab},
   'text-of': {title: 'Text', render: textTab, isOffered: place => mayChange({prefix: layerOf(place)})},
+  'flags-of': {title: 'Flags', render: flagsTab},
   compare: {title: 'Profiles', render: profilesTab},
   'history-of': {title: 'History', render: historyTab, isOffered: place => mayRead({prefix: layerOf(place)})},
   'import-into': {title: 'Import', render: importTab, isOffered: place => mayCreateIn(layerOf(place))},

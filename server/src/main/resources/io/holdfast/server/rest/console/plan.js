@@ -1,6 +1,7 @@
 // Plans: the properties that a change of keys changes, for each application and profile, as the member resolves them.
 import {badge, bar, button, count, element, fill, note, table} from './dom.js';
 import {DEFAULT_PREFIX, SHARED, profileTitle} from './places.js';
+import {concealedValue} from './secrets.js';
 import {compare} from './sorting.js';
 import {shownName} from './text.js';
 import {layerName, quiet, shownProperty} from './values.js';
@@ -24,13 +25,22 @@ function side(change, value, place) {
     note('in ', layerName(value.layer, place))];
 }
 
+/** The definitions of feature flags, as far as one side differs from the other. */
+function flagSide(change, which, place) {
+  const lines = change.flags.map(flag => `${flag.name}: ${flag[which] ?? 'not defined'}`);
+  const value = lines.length === 0 ? 'no flag changes' : lines.join('\n');
+  return change[which] ? [concealedValue({value, secret: change.secret}, text => text.split('\n').map(line => element('div', {}, element('code', {}, shownName(line))))),
+    note('in ', layerName(change[which].layer, place))] : quiet('not set');
+}
+
 function row(change, place) {
-  const {name, before, after, profiles, restartRequired, problem} = change;
+  const {name, profiles, restartRequired, problem} = change;
+  const shown = which => (change.flags ? flagSide(change, which, place) : side(change, change[which], place));
   return [
     [element('span', {class: 'key'}, shownName(name)), restartRequired && [' ', badge('restart required', 'warn')]],
     profiles.map(profile => [badge(profileTitle(profile), profile && 'profile'), ' ']),
-    side(change, before, place),
-    [side(change, after, place), problem && element('p', {class: 'notice bad'}, problem)],
+    shown('before'),
+    [shown('after'), problem && element('p', {class: 'notice bad'}, problem)],
   ];
 }
 
