@@ -11,6 +11,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ServerChannel;
 import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.Future;
 import java.lang.management.ManagementFactory;
 import java.util.EnumMap;
 import java.util.Map;
@@ -128,6 +129,11 @@ public final class Admission {
     return http.watch();
   }
 
+  /** The same for an HTTP/2 connection, whose handler knows when it has no requests. */
+  public QuietConnections.Usage whileQuiet(Channel client, Runnable close) {
+    return http.add(client, close);
+  }
+
   /** Makes listening channels that turn away whom this does not admit. */
   public <C extends ServerChannel> ChannelFactory<C> guarding(Door door, ChannelFactory<C> plain) {
     return () -> {
@@ -163,6 +169,20 @@ public final class Admission {
 
   /** Whether the heap has room for one more client; if so, it counts until it closes. */
   boolean hasRoomFor(Channel client) {
+    return hasRoomUntil(client.closeFuture());
+  }
+
+  /**
+   * Counts a further HTTP request on an HTTP/2 connection like a connection, because it has one
+   * inside the process.
+   *
+   * @return why there is no room for it, if so
+   */
+  public Optional<String> admitRequest(Future<?> ended) {
+    return hasRoomUntil(ended) ? Optional.empty() : Optional.of(TOO_MANY + heapLimit());
+  }
+
+  private boolean hasRoomUntil(Future<?> ended) {
     if (clients.incrementAndGet() > clientsMax) {
       clients.decrementAndGet();
       http.close(SHORTAGE);
@@ -170,7 +190,7 @@ public final class Admission {
       tell(Door.CLIENTS, heapLimit());
       return false;
     }
-    client.closeFuture().addListener(closed -> clients.decrementAndGet());
+    ended.addListener(closed -> clients.decrementAndGet());
     return true;
   }
 
@@ -196,7 +216,7 @@ public final class Admission {
    * what a connection takes, so instances would otherwise do that before either limit is reached.
    */
   public void checkRoomForTls(Channel client, OpenCalls calls) {
-    if (clients.get() > clientsMax / 2 && calls.isShortOfStreams() && refusalOf(client).isEmpty()) {
+    if (isShortForTls(calls) && refusalOf(client).isEmpty()) {
       String reason =
           "this member's heap has no room for further TLS connections with their streams; close"
               + " idle clients or increase the heap";
@@ -204,6 +224,15 @@ public final class Admission {
       tell(Door.CLIENTS, reason);
       client.attr(REFUSAL).set(TOO_MANY + reason);
     }
+  }
+
+  /** Whether a new connection with TLS would be refused now if it spoke HTTP/2. */
+  public boolean refusesHttp2WithTls(Channel client, OpenCalls calls) {
+    return refusalOf(client).isPresent() || isShortForTls(calls);
+  }
+
+  private boolean isShortForTls(OpenCalls calls) {
+    return clients.get() > clientsMax / 2 && calls.isShortOfStreams();
   }
 
   /** Why a connection must not be served; empty for one that was admitted. */

@@ -110,12 +110,16 @@ final class Listeners implements AutoCloseable {
   private ListenerOptions optionsOf(
       Flag flag, List<MemberUrl> urls, Optional<String> httpServer, boolean plaintextToo) {
     ServerOptions.Limits limits = options.limits();
+    boolean metrics = flag.equals(Flags.LISTEN_METRICS_URLS);
     return new ListenerOptions(
         Ports.addresses(flag, urls),
         new ListenerOptions.Limits(
             limits.maxRequestBytes(),
             (int) Math.min(Integer.MAX_VALUE, limits.maxConcurrentStreams()),
-            ListenerOptions.Limits.DEFAULT.openingTimeoutMillis()),
+            ListenerOptions.Limits.DEFAULT.openingTimeoutMillis(),
+            metrics
+                ? TimeUnit.SECONDS.toMillis(MetricsPort.IDLE_SECONDS)
+                : ListenerOptions.Limits.DEFAULT.httpIdleTimeoutMillis()),
         new ListenerOptions.KeepAlive(
             limits.keepaliveMinTime().toSeconds(),
             secondsOrNever(limits.keepaliveInterval()),
@@ -124,7 +128,7 @@ final class Listeners implements AutoCloseable {
         urls.get(0).isSecure()
             ? tls.clients().map(material -> new Protection(material, plaintextToo))
             : Optional.empty(),
-        flag.equals(Flags.LISTEN_METRICS_URLS) ? Door.METRICS : Door.CLIENTS);
+        metrics ? Door.METRICS : Door.CLIENTS);
   }
 
   /** Zero switches pings off. */

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 @Singleton
 class MetricsPort {
-  private static final int IDLE_SECONDS = 300;
+  static final int IDLE_SECONDS = 300;
 
   private final Vertx vertx;
   private final ProbePages pages;

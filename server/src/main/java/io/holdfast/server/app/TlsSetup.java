@@ -35,8 +35,8 @@ record TlsSetup(
   /** Nothing is protected. */
   static final TlsSetup NONE = new TlsSetup(Optional.empty(), Optional.empty(), false);
 
-  /** Whoever offers both, as browsers and curl do, is given what they use for pages. */
-  private static final List<String> CLIENT_PROTOCOLS = List.of("http/1.1", "h2");
+  /** HTTP/2 comes first, as in etcd, because some gRPC clients offer both. */
+  private static final List<String> CLIENT_PROTOCOLS = List.of("h2", "http/1.1");
 
   private static final List<String> PEER_PROTOCOLS = List.of("h2");
   private static final String FIXTURES = "fixtures";

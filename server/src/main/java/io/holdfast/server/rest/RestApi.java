@@ -12,8 +12,8 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 
 /**
- * The HTTP/1.1 side of the client port. Its routes can be set up before the member runs; until
- * {@link #open} they answer that it is starting.
+ * The HTTP side of the client port. Its routes can be set up before the member runs; until {@link
+ * #open} they answer that it is starting.
  */
 public final class RestApi {
   private static final int HEADER_BYTES_MAX = 32 * 1024;

@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 
 /**
  * The client port. One gRPC server over Netty listens on every address; its protocol negotiator,
- * the step in which TLS is set up elsewhere, looks at the first bytes of each connection and sends
- * HTTP/1.1 to the process's HTTP server instead.
+ * the step in which TLS is set up elsewhere, looks at the first bytes of each connection. HTTP/1.1
+ * connections, and the HTTP/2 streams that are not gRPC calls, go to the process's HTTP server.
  *
  * <p>Calls are handled on the event loop itself: a hand-over to another thread would cost several
  * times what a typical request does. So no handler may block.
@@ -88,7 +88,8 @@ public final class ClientListener implements AutoCloseable {
         NettyServerBuilder.forAddress(
                 options.addresses().get(0),
                 InternalNettyServerCredentials.create(
-                    new SniffingNegotiator(options, connections, memory)))
+                    new SniffingNegotiator(
+                        options, connections, StreamRouter.Targets.of(options, services, memory))))
             .directExecutor()
             .bossEventLoopGroup(eventLoops)
             .workerEventLoopGroup(eventLoops)
@@ -204,13 +205,13 @@ public final class ClientListener implements AutoCloseable {
     private final RefusedHandshakes refusals = RefusedHandshakes.logged();
     private final ListenerOptions options;
     private final Connections connections;
-    private final Supplier<MemoryBudget> memory;
+    private final StreamRouter.Targets targets;
 
     SniffingNegotiator(
-        ListenerOptions options, Connections connections, Supplier<MemoryBudget> memory) {
+        ListenerOptions options, Connections connections, StreamRouter.Targets targets) {
       this.options = options;
       this.connections = connections;
-      this.memory = memory;
+      this.targets = targets;
     }
 
     @Override
@@ -223,12 +224,12 @@ public final class ClientListener implements AutoCloseable {
       return new ProtocolSniffer(
           grpcHandler,
           plaintext,
-          options.httpServer().map(InProcessTransport::serverAddress),
+          targets,
           options.protection(),
           handshakes,
           refusals,
           connections,
-          memory.get(),
+          targets.memory().get(),
           options.limits().openingTimeoutMillis());
     }
 

@@ -29,12 +29,19 @@ public record ListenerOptions(
    *
    * @param requestBytesMax the largest request that is served; a message may be larger by the
    *     protocol's allowance before the connection's layer refuses it
-   * @param concurrentStreamsMax calls that may be open at a time on one connection
+   * @param concurrentStreamsMax calls and requests that may be open at a time on one connection
    * @param openingTimeoutMillis how long a new connection may take to say what it speaks
+   * @param httpIdleTimeoutMillis how long an HTTP/2 connection may have no request, unless it has
+   *     carried gRPC. The HTTP server has the same limit for HTTP/1.1
    */
-  public record Limits(int requestBytesMax, int concurrentStreamsMax, long openingTimeoutMillis) {
-    /** etcd's defaults. */
-    public static final Limits DEFAULT = new Limits(3 * 512 * 1024, Integer.MAX_VALUE, 10_000);
+  public record Limits(
+      int requestBytesMax,
+      int concurrentStreamsMax,
+      long openingTimeoutMillis,
+      long httpIdleTimeoutMillis) {
+    /** etcd's defaults, and the idle timeout of Quarkus. */
+    public static final Limits DEFAULT =
+        new Limits(3 * 512 * 1024, Integer.MAX_VALUE, 10_000, 30 * 60 * 1000);
   }
 
   /**

@@ -13,7 +13,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.local.LocalAddress;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
@@ -28,8 +27,9 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLSession;
 
 /**
- * Holds a new connection until its first bytes say what it speaks: HTTP/2, which goes to gRPC, or
- * HTTP/1.1, which is {@linkplain Splice spliced} to the HTTP server. Anything else is closed.
+ * Holds a new connection until its first bytes say what it speaks: HTTP/2, whose streams go to the
+ * {@link StreamRouter}, or HTTP/1.1, which is {@linkplain Splice spliced} to the HTTP server.
+ * Anything else is closed.
  *
  * <p>Nothing is passed on before the opening is whole (HTTP/2: preface and SETTINGS frame;
  * HTTP/1.1: the first request's header), and that has to happen within a deadline and a size:
@@ -48,7 +48,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
   private final GrpcHttp2ConnectionHandler grpcHandler;
   private final ProtocolNegotiator plaintext;
-  private final Optional<LocalAddress> httpServer;
+  private final StreamRouter.Targets targets;
   private final Optional<Protection> tls;
   private final HandshakeQueue handshakes;
   private final RefusedHandshakes refusals;
@@ -65,7 +65,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
   ProtocolSniffer(
       GrpcHttp2ConnectionHandler grpcHandler,
       ProtocolNegotiator plaintext,
-      Optional<LocalAddress> httpServer,
+      StreamRouter.Targets targets,
       Optional<Protection> tls,
       HandshakeQueue handshakes,
       RefusedHandshakes refusals,
@@ -74,7 +74,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
       long deadlineMillis) {
     this.grpcHandler = grpcHandler;
     this.plaintext = plaintext;
-    this.httpServer = httpServer;
+    this.targets = targets;
     this.tls = tls;
     this.handshakes = handshakes;
     this.refusals = refusals;
@@ -94,7 +94,8 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     HandshakeQueue.Place place =
         handshakes.placeOf(context.channel(), tls.get().material().handshakes());
     closeAfter(context, deadlineMillis, () -> endNanos + place.waitedNanos());
-    context.pipeline().addBefore(context.name(), null, tls.get().handler(context, place));
+    boolean full = Admission.ofProcess().refusesHttp2WithTls(context.channel(), memory.calls());
+    context.pipeline().addBefore(context.name(), null, tls.get().handler(context, place, full));
   }
 
   /** Looks at the deadline after that time, which may have moved meanwhile. */
@@ -196,6 +197,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
       context.pipeline().addAfter(context.name(), null, plaintext.newHandler(grpcHandler));
       Http2Streams streams = new Http2Streams(grpcHandler);
       context.pipeline().addAfter(context.name(), null, streams);
+      StreamRouter.install(grpcHandler, streams, targets);
       context.fireUserEventTriggered(
           InternalProtocolNegotiationEvent.withAttributes(
               InternalProtocolNegotiationEvent.getDefault(),
@@ -246,7 +248,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     if (scanned < available) {
       splice(context);
     } else if (available > HEADER_BYTES_MAX) {
-      answerAndClose(context, "431 Request Header Fields Too Large", "the header is too large");
+      answerAndClose(context, Refusal.HEADER_TOO_LARGE);
     }
   }
 
@@ -276,11 +278,11 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     decided = true;
     Optional<String> refusal = Admission.refusalOf(context.channel());
     if (refusal.isPresent()) {
-      answerAndClose(context, "503 Service Unavailable", refusal.get());
+      answerAndClose(context, Refusal.unavailable(refusal.get()));
       return;
     }
-    if (httpServer.isEmpty()) {
-      answerAndClose(context, "501 Not Implemented", "this port serves gRPC only");
+    if (targets.httpServer().isEmpty()) {
+      answerAndClose(context, Refusal.GRPC_ONLY);
       return;
     }
     context.channel().config().setAutoRead(false);
@@ -289,7 +291,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     deadline.cancel(false);
     Splice.open(
         context.channel(),
-        httpServer.get(),
+        targets.httpServer().get(),
         memory.open(),
         new Splice.Joined() {
           @Override
@@ -302,8 +304,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
 
           @Override
           public void failed(Throwable cause) {
-            answerAndClose(
-                context, "503 Service Unavailable", "the member is starting or stopping");
+            answerAndClose(context, Refusal.NOT_SERVING);
           }
         });
   }
@@ -313,13 +314,15 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     context.close();
   }
 
-  private void answerAndClose(ChannelHandlerContext context, String status, String text) {
+  private void answerAndClose(ChannelHandlerContext context, Refusal refusal) {
     decided = true;
-    String body = text + "\n";
+    String body = refusal.body();
     String answer =
         "HTTP/1.1 "
-            + status
-            + "\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\nContent-Length: "
+            + refusal.status()
+            + "\r\nContent-Type: "
+            + Refusal.CONTENT_TYPE
+            + "\r\nConnection: close\r\nContent-Length: "
             + body.length()
             + "\r\n\r\n"
             + body;

@@ -1,53 +1,30 @@
 package io.holdfast.server.grpc.listener;
 
-import io.holdfast.server.grpc.memory.SlowClients;
 import io.holdfast.server.memory.Reservation;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.local.LocalAddress;
-import io.netty.channel.local.LocalChannel;
-import io.netty.channel.nio.AbstractNioChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.ReferenceCountUtil;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * One HTTP/1.1 connection of the client port, joined with one inside the process.
- *
- * <p>Three channels take part: the client's socket and our outer end, both on the socket's event
- * loop, and the HTTP server's inner end on one of its own loops. Two counters hold the bytes under
- * way in either direction; above a high mark the source is told to pause, below a low mark to go
- * on. So neither an endless request nor a client that reads slowly can fill the memory.
+ * Passes an HTTP/1.1 connection to the HTTP server, byte for byte. The socket is not read while the
+ * server is behind with a request.
  */
-final class Splice {
-  private static final long HIGH_BYTES = 256 * 1024;
-  private static final long LOW_BYTES = 64 * 1024;
-  private static final int WRITABILITY_INDEX = 1;
-  private static final long WRITE_RETRY_MILLIS = 250;
-
-  private final Channel socket;
-  private final Reservation unread;
-  private final OuterChannel outer = new OuterChannel(this);
+final class Splice extends InnerConnection {
   private final AtomicLong requestBytes = new AtomicLong();
-  private final AtomicLong responseBytes = new AtomicLong();
-  private volatile Channel inner;
 
   /** Writes start here: the pipeline's end belongs to gRPC, which holds back what is not HTTP/2. */
   private ChannelHandlerContext socketContext;
 
-  private boolean writeRetryScheduled;
-
   private Splice(Channel socket, Reservation unread) {
-    this.socket = socket;
-    this.unread = unread;
+    super(socket, unread);
   }
 
   /**
@@ -60,11 +37,8 @@ final class Splice {
   static void open(Channel socket, LocalAddress server, Reservation unread, Joined whenJoined) {
     Splice splice = new Splice(socket, unread);
     socket.closeFuture().addListener(closed -> unread.close());
-    new Bootstrap()
-        .group(socket.eventLoop())
-        .channelFactory(() -> splice.outer)
-        .handler(splice.new FromServer())
-        .connect(server, InProcessTransport.clientAddress(socket.remoteAddress()))
+    splice
+        .connect(server, splice.new FromServer())
         .addListener(
             connected -> {
               if (connected.isSuccess() && !socket.isActive()) {
@@ -84,12 +58,7 @@ final class Splice {
     void failed(Throwable cause);
   }
 
-  void innerIs(Channel channel) {
-    inner = channel;
-    channel.attr(CertifiedName.OF_CHANNEL).set(socket.attr(CertifiedName.OF_CHANNEL).get());
-  }
-
-  /** The HTTP server has taken in bytes of a request. */
+  @Override
   void requestTaken(int bytes) {
     long left = requestBytes.addAndGet(-bytes);
     if (left <= LOW_BYTES && left + bytes > LOW_BYTES) {
@@ -97,93 +66,14 @@ final class Splice {
     }
   }
 
-  /**
-   * The HTTP server, on its event loop, gives out bytes of a response.
-   *
-   * @return whether it should stop for now
-   */
-  boolean responseGiven(int bytes) {
-    long total = responseBytes.addAndGet(bytes);
-    unread.add(bytes);
-    unread.awaitClientUnlessTiny(this::cutOff);
-    if (total > HIGH_BYTES && inner.isWritable()) {
-      setInnerWritable(false);
-      return true;
-    }
-    return false;
-  }
-
-  /** What the client has not read is given up with its socket. */
-  private void cutOff() {
-    SlowClients.dropped(socket.remoteAddress(), unread.bytes());
+  @Override
+  void dropClient() {
     socketContext.close();
-  }
-
-  private void responseSent(int bytes) {
-    long left = responseBytes.addAndGet(-bytes);
-    unread.release(bytes);
-    unread.clientCaughtUp();
-    if (responseBytes.get() > 0) {
-      unread.awaitClientUnlessTiny(this::cutOff);
-    }
-    Channel channel = inner;
-    if (left <= LOW_BYTES && left + bytes > LOW_BYTES && channel != null) {
-      channel.eventLoop().execute(this::resumeInner);
-    }
-  }
-
-  /**
-   * The kernel reports room only when a third of its buffer is free, which can take a client that
-   * reads steadily longer than it may stall. A write succeeds as soon as there is any room.
-   */
-  private void retryWriteWhileBlocked() {
-    if (!writeRetryScheduled
-        && responseBytes.get() > 0
-        && socket.isActive()
-        && socket.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
-      writeRetryScheduled = true;
-      Runnable retry =
-          () -> {
-            writeRetryScheduled = false;
-            nio.forceFlush();
-            retryWriteWhileBlocked();
-          };
-      socket
-          .eventLoop()
-          .schedule(retry, WRITE_RETRY_MILLIS, TimeUnit.MILLISECONDS)
-          .addListener(done -> {});
-    }
   }
 
   private void resumeSocket() {
     if (requestBytes.get() <= LOW_BYTES) {
       socket.config().setAutoRead(true);
-    }
-  }
-
-  private void resumeInner() {
-    if (responseBytes.get() <= LOW_BYTES) {
-      setInnerWritable(true);
-    }
-  }
-
-  private void setInnerWritable(boolean writable) {
-    ChannelOutboundBuffer buffer = inner.unsafe().outboundBuffer();
-    if (buffer != null) {
-      buffer.setUserDefinedWritability(WRITABILITY_INDEX, writable);
-    }
-  }
-
-  /** Our end inside the process; carries its splice to where the connection is accepted. */
-  static final class OuterChannel extends LocalChannel {
-    private final Splice splice;
-
-    private OuterChannel(Splice splice) {
-      this.splice = splice;
-    }
-
-    Splice splice() {
-      return splice;
     }
   }
 
@@ -225,7 +115,6 @@ final class Splice {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
-
       outer.close();
       super.channelInactive(context);
     }

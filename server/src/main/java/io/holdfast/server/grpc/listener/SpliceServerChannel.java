@@ -10,13 +10,13 @@ import io.netty.handler.codec.http.HttpResponseEncoder;
 
 /**
  * The HTTP server's side of connections inside the process. Netty's local channels hand buffers
- * over without any limit; the channels made here also keep the books of a {@link Splice}, so that a
- * slow reader on one side slows the writer on the other.
+ * over without any limit; the channels made here also keep the books of a {@link InnerConnection},
+ * so that a slow reader on one side slows the writer on the other.
  */
 final class SpliceServerChannel extends LocalServerChannel {
   @Override
   protected LocalChannel newLocalChannel(LocalChannel peer) {
-    if (!(peer instanceof Splice.OuterChannel outer)) {
+    if (!(peer instanceof InnerConnection.OuterChannel outer)) {
       throw new IllegalStateException("a connection that does not come from the client port");
     }
     InnerChannel channel = new InnerChannel(this, outer);
@@ -37,11 +37,11 @@ final class SpliceServerChannel extends LocalServerChannel {
    * {@link HttpExchanges} what the splice signals.
    */
   private static final class Books extends ChannelDuplexHandler {
-    private final Splice splice;
+    private final InnerConnection splice;
     private final HttpExchanges exchanges = new HttpExchanges();
     private boolean begun;
 
-    Books(Splice splice) {
+    Books(InnerConnection splice) {
       this.splice = splice;
     }
 

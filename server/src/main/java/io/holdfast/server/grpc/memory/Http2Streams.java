@@ -74,6 +74,11 @@ public final class Http2Streams extends ChannelInboundHandlerAdapter {
     super.channelWritabilityChanged(context);
   }
 
+  /** Reports to the reservation when the client reads from a stream that is not a gRPC call. */
+  public void follow(Http2Stream stream, Reservation reservation) {
+    stream.setProperty(streamKey, new Stream(stream, reservation));
+  }
+
   /** The stream that the client has just opened; gRPC starts its call within the same event. */
   Optional<Stream> newest(Reservation reservation) {
     Http2Connection connection = handler.connection();

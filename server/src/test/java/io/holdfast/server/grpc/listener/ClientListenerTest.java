@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 class ClientListenerTest {
   private static final String HTTP = "/tmp/holdfast-listener-test";
   private static final ListenerOptions.Limits LIMITS =
-      new ListenerOptions.Limits(3 * 512 * 1024, 100, 3000);
+      new ListenerOptions.Limits(3 * 512 * 1024, 100, 3000, 600_000);
   private static final int LARGE_BYTES = 24 * 1024 * 1024;
   private static final int STREAM_BYTES = 96 * 1024 * 1024;
   private static final AtomicLong givenBytes = new AtomicLong();

@@ -33,6 +33,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -61,7 +65,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClientListenerTlsTest {
   private static final String HTTP = "/tmp/holdfast-listener-tls-test";
   private static final long OPENING_TIMEOUT_MILLIS = 2000;
-  private static final List<String> PROTOCOLS = List.of("http/1.1", "h2");
+  private static final List<String> PROTOCOLS = List.of("h2", "http/1.1");
 
   @TempDir static Path directory;
   private static Vertx vertx;
@@ -77,7 +81,9 @@ class ClientListenerTlsTest {
     vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true).setEventLoopPoolSize(1));
     vertx
         .createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(false))
-        .requestHandler(request -> request.response().end("page"))
+        .requestHandler(
+            request ->
+                request.response().end(CertifiedName.of(request.connection()).orElse("page")))
         .listen(SocketAddress.domainSocketAddress(HTTP))
         .toCompletionStage()
         .toCompletableFuture()
@@ -115,7 +121,8 @@ class ClientListenerTlsTest {
         ListenerOptions.defaults(List.of(anyPort))
             .withHttpServer(HTTP)
             .withProtection(new Protection(TlsMaterial.load(tls, PROTOCOLS, null), plaintextToo))
-            .withLimits(new ListenerOptions.Limits(3 * 512 * 1024, 100, OPENING_TIMEOUT_MILLIS));
+            .withLimits(
+                new ListenerOptions.Limits(3 * 512 * 1024, 100, OPENING_TIMEOUT_MILLIS, 600_000));
     return ClientListener.start(options, List.of(new Echo().bindService()));
   }
 
@@ -133,8 +140,8 @@ class ClientListenerTlsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"h2;http/1.1, http/1.1", "http/1.1, http/1.1", "h2, h2", "'', ''", "spdy, ''"})
-  void whoOffersBothIsGivenHttp1(String offered, String chosen) throws Exception {
+  @CsvSource({"http/1.1;h2, h2", "http/1.1, http/1.1", "h2, h2", "'', ''", "spdy, ''"})
+  void whoOffersBothIsGivenHttp2(String offered, String chosen) throws Exception {
     try (SSLSocket socket = connect(open, Optional.empty())) {
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setApplicationProtocols(offered.isEmpty() ? new String[0] : offered.split(";"));
@@ -148,6 +155,23 @@ class ClientListenerTlsTest {
   void whoeverShowsAKnownCertificateIsServed() throws Exception {
     assertEquals(Status.Code.OK, call(guarded, Optional.of(known)));
     assertTrue(page(guarded, Optional.of(known)).startsWith("HTTP/1.1 200 "));
+  }
+
+  @Test
+  void aRequestOverHttp2HasTheNameInItsCertificate() throws Exception {
+    try (ClientListener identifying =
+        listener(TlsOptions.ofServer(own).identifying(authority.authorityFile()))) {
+      int port = ((InetSocketAddress) identifying.addresses().get(0)).getPort();
+      HttpResponse<String> response =
+          HttpClient.newBuilder()
+              .sslContext(clientContext(Optional.of(known)))
+              .build()
+              .send(
+                  HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port)).build(),
+                  HttpResponse.BodyHandlers.ofString());
+      assertEquals(HttpClient.Version.HTTP_2, response.version());
+      assertEquals("known", response.body());
+    }
   }
 
   @Test

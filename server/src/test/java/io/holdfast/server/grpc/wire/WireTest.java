@@ -54,7 +54,7 @@ class WireTest {
             directory,
             options ->
                 options
-                    .withLimits(new ListenerOptions.Limits(3 * 512 * 1024, 3, 10_000))
+                    .withLimits(new ListenerOptions.Limits(3 * 512 * 1024, 3, 10_000, 600_000))
                     .withKeepAlive(new ListenerOptions.KeepAlive(3600, 7200, 20)));
   }
 
