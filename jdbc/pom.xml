@@ -28,7 +28,8 @@
     </dependency>
     <!-- Parses, plans and runs the SQL, in memory, over tables that are the store's: twenty years of
          what tools expect of a database. Its classes are not all meant for others, so a new version is
-         a change here, which the tests judge. -->
+         a change here, which the tests judge. Both jars hold a relocated copy, so an application may
+         replace or exclude this dependency. It stays for the programs that get their own H2 through it. -->
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
@@ -76,6 +77,8 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <!-- The jar of the last build already holds H2. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <manifestEntries>
               <Automatic-Module-Name>io.holdfast.jdbc</Automatic-Module-Name>
@@ -83,11 +86,39 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- One jar for database tools, which load a driver beside those of other databases, H2's among
-           them: everything inside has a name of its own. -->
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
+        <!-- For both jars. -->
+        <configuration>
+          <createDependencyReducedPom>false</createDependencyReducedPom>
+          <createSourcesJar>false</createSourcesJar>
+          <relocations>
+            <relocation>
+              <pattern>org.h2</pattern>
+              <shadedPattern>io.holdfast.jdbc.shaded.h2</shadedPattern>
+              <excludes>
+                <!-- Names within an archive of H2's, which stays as it is. -->
+                <exclude>org.h2.res.**</exclude>
+              </excludes>
+            </relocation>
+          </relocations>
+          <filters>
+            <!-- A database's own driver, servers and console would be mistaken for the application's. -->
+            <filter>
+              <artifact>com.h2database:h2</artifact>
+              <excludes>
+                <exclude>META-INF/**</exclude>
+                <exclude>org/h2/Driver.class</exclude>
+                <exclude>org/h2/server/**</exclude>
+                <exclude>org/h2/jmx/**</exclude>
+                <exclude>org/h2/fulltext/**</exclude>
+              </excludes>
+            </filter>
+          </filters>
+        </configuration>
         <executions>
+          <!-- One jar for database tools, which load a driver beside those of other databases, H2's among
+               them: everything inside has a name of its own. -->
           <execution>
             <phase>package</phase>
             <goals>
@@ -97,8 +128,6 @@
               <skip>${holdfast.relocated.skip}</skip>
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>all</shadedClassifierName>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <createSourcesJar>false</createSourcesJar>
               <artifactSet>
                 <excludes>
                   <!-- Annotations only: nothing needs them at run time. -->
@@ -112,15 +141,7 @@
                   <exclude>org.jetbrains:annotations</exclude>
                 </excludes>
               </artifactSet>
-              <relocations>
-                <relocation>
-                  <pattern>org.h2</pattern>
-                  <shadedPattern>io.holdfast.jdbc.shaded.h2</shadedPattern>
-                  <excludes>
-                    <!-- Names within an archive of H2's, which stays as it is. -->
-                    <exclude>org.h2.res.**</exclude>
-                  </excludes>
-                </relocation>
+              <relocations combine.children="append">
                 <relocation>
                   <pattern>io.grpc</pattern>
                   <shadedPattern>io.holdfast.jdbc.shaded.grpc</shadedPattern>
@@ -150,7 +171,7 @@
                   <shadedPattern>io.holdfast.jdbc.shaded.api</shadedPattern>
                 </relocation>
               </relocations>
-              <filters>
+              <filters combine.children="append">
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
@@ -164,17 +185,6 @@
                     <exclude>module-info.class</exclude>
                     <exclude>kotlin/**/*.kotlin_builtins</exclude>
                     <exclude>**/*.proto</exclude>
-                  </excludes>
-                </filter>
-                <!-- A database's own driver, servers and console have no place in a tool. -->
-                <filter>
-                  <artifact>com.h2database:h2</artifact>
-                  <excludes>
-                    <exclude>META-INF/services/**</exclude>
-                    <exclude>org/h2/Driver.class</exclude>
-                    <exclude>org/h2/server/**</exclude>
-                    <exclude>org/h2/jmx/**</exclude>
-                    <exclude>org/h2/fulltext/**</exclude>
                   </excludes>
                 </filter>
                 <!-- This module's own list is the longer one. -->
@@ -195,6 +205,21 @@
                   </manifestEntries>
                 </transformer>
               </transformers>
+            </configuration>
+          </execution>
+          <!-- The main jar, with H2 alone. This comes second, because it replaces the input of the first. -->
+          <execution>
+            <id>with-h2</id>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <artifactSet>
+                <includes>
+                  <include>com.h2database:h2</include>
+                </includes>
+              </artifactSet>
             </configuration>
           </execution>
         </executions>

@@ -18,14 +18,4 @@
     <!-- The whole suite runs on Boot 4. -Dtests.slow=process runs it here too. -->
     <tests.slow>contract</tests.slow>
   </properties>
-
-  <dependencies>
-    <!-- As docs/java/jdbc.md requires on Boot 3. -->
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <version>2.4.240</version>
-      <scope>test</scope>
-    </dependency>
-  </dependencies>
 </project>

@@ -14,7 +14,6 @@ import java.sql.DriverManager;
 import java.sql.DriverPropertyInfo;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLWarning;
 import java.util.Arrays;
 import java.util.Properties;
@@ -22,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.h2.engine.Constants;
 
 /**
  * The read-only JDBC driver for URLs such as {@code jdbc:etcd://127.0.0.1:2379}, found by {@link
@@ -100,13 +98,6 @@ public final class HoldfastDriver implements Driver {
           ConnectionCalls.open(store, url, user(url, properties), warnings, timeoutMillis);
       opened = true;
       return connection;
-    } catch (IncompatibleClassChangeError otherVersion) {
-      throw new SQLNonTransientConnectionException(
-          "Holdfast's JDBC driver does not work with H2 "
-              + Constants.VERSION
-              + ": use version 2.4.240 of com.h2database:h2. With Spring Boot, set the build property h2.version.",
-          "08001",
-          otherVersion);
     } finally {
       if (!opened) {
         store.close();

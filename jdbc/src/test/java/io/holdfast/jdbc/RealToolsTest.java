@@ -13,6 +13,7 @@ import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.harness.Ports;
 import io.holdfast.harness.RealStore;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;
@@ -24,6 +25,7 @@ import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -283,7 +285,7 @@ class RealToolsTest {
   }
 
   @Test
-  void usersSignInAndSeeWhatTheyMay() throws SQLException {
+  void usersSignInAndSeeWhatTheyMay() throws SQLException, ReflectiveOperationException {
     try (RealStore guarded = RealStore.borrow();
         io.holdfast.driver.Connection store = Drivers.connect(guarded.url())) {
       store.put("open/a", "1");
@@ -316,6 +318,10 @@ class RealToolsTest {
         assertEquals("ann", ann.getMetaData().getUserName());
         assertEquals(3, ann.getMetaData().getDatabaseMajorVersion());
         assertTrue(ann.isValid(5));
+        readAllMetaData(ann.getMetaData());
+        assertEquals(
+            List.of("-1", "-1"),
+            column(ann.getMetaData().getIndexInfo(null, null, "KV", false, false), "CARDINALITY"));
         assertEquals(
             List.of("open/a"),
             column(statement.executeQuery("SELECT * FROM kv WHERE key LIKE 'open/%'"), "KEY"));
@@ -338,6 +344,9 @@ class RealToolsTest {
       try (Connection root = DriverManager.getConnection(url, "root", "secret");
           Statement statement = root.createStatement()) {
         assertEquals(
+            List.of("2", "2"),
+            column(root.getMetaData().getIndexInfo(null, null, "KV", false, false), "CARDINALITY"));
+        assertEquals(
             List.of("reader", "root"),
             column(statement.executeQuery("SELECT * FROM users ORDER BY name"), "ROLE"));
         assertEquals(
@@ -345,6 +354,27 @@ class RealToolsTest {
             column(
                 statement.executeQuery("SELECT * FROM roles WHERE permission = 'READ'"),
                 "KEY_FROM"));
+      }
+    }
+  }
+
+  /** Calls every method for every table, and reads the rows of each result. */
+  private static void readAllMetaData(DatabaseMetaData metaData)
+      throws SQLException, ReflectiveOperationException {
+    for (String table : column(metaData.getTables(null, "PUBLIC", "%", null), "TABLE_NAME")) {
+      for (Method method : DatabaseMetaData.class.getDeclaredMethods()) {
+        Class<?>[] types = method.getParameterTypes();
+        Object[] arguments = new Object[types.length];
+        for (int i = 0; i < types.length; i++) {
+          // Names come as catalog, schema and table.
+          Object name = types[i] == String.class && i % 3 == 2 ? table : null;
+          arguments[i] =
+              Map.<Class<?>, Object>of(int.class, 0, boolean.class, false)
+                  .getOrDefault(types[i], name);
+        }
+        if (method.invoke(metaData, arguments) instanceof ResultSet rows) {
+          column(rows, rows.getMetaData().getColumnLabel(1));
+        }
       }
     }
   }

@@ -52,10 +52,10 @@ class ApplicationLogsIT {
   private static final Pattern TOKEN = Pattern.compile("\\b[A-Za-z]{16}\\.\\d+\\b");
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  private static final String GRPC =
+  static final String GRPC =
       "holdfast-api|grpc|protobuf|guava|failureaccess|gson|okio|kotlin|perfmark";
-  private static final String WELD = "weld|jakarta|jboss|smallrye|microprofile|asm";
-  private static final String SPRING = "spring|commons-logging|micrometer|jspecify";
+  static final String WELD = "weld|jakarta|jboss|smallrye|microprofile|asm";
+  static final String SPRING = "spring|commons-logging|micrometer|jspecify";
   private static final String LOG4J = "log4j-(api|core|jul)";
 
   @TempDir static Path directory;
@@ -87,6 +87,10 @@ class ApplicationLogsIT {
     }
 
     String classPath() {
+      return classPath(ownJars, libraries);
+    }
+
+    static String classPath(String ownJars, String libraries) {
       String wanted = "(test-classes|" + libraries + ").*";
       return Stream.concat(
               Stream.of(ownJars.split(" ", -1)).map(Client::packaged),

@@ -82,9 +82,13 @@ final class Facade implements InvocationHandler {
     }
     own.before(method);
     Optional<Method> answering = KNOWN.computeIfAbsent(new Key(own.getClass(), method), this::find);
-    return answering.isPresent()
-        ? call(answering.get(), own, arguments)
-        : own.around(() -> call(method, engine, arguments));
+    try {
+      return answering.isPresent()
+          ? call(answering.get(), own, arguments)
+          : own.around(() -> call(method, engine, arguments));
+    } catch (SQLException failure) {
+      throw ApplicationH2.exceptionOf(failure);
+    }
   }
 
   private Object view(Method method, Class<?> type) throws SQLException {

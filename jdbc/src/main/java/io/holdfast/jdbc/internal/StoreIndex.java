@@ -1,9 +1,11 @@
 package io.holdfast.jdbc.internal;
 
+import io.holdfast.driver.ErrorState;
 import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Index;
 import org.h2.index.IndexType;
+import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.result.SortOrder;
 import org.h2.table.Column;
@@ -12,6 +14,8 @@ import org.h2.table.TableFilter;
 
 /** A way to find rows of a {@link StoreTable}: by some columns, or all of them. */
 abstract class StoreIndex extends Index {
+  private static final long UNKNOWN_ROW_COUNT = -1;
+
   private final boolean scan;
 
   /** Finds all rows of the table. */
@@ -74,9 +78,17 @@ abstract class StoreIndex extends Index {
     return !scan && super.isFirstColumn(column);
   }
 
+  /** Only metadata asks an index for this, which a user may read without the rows. */
   @Override
   public final long getRowCount(SessionLocal session) {
-    return getTable().getRowCount(session);
+    try {
+      return getTable().getRowCount(session);
+    } catch (DbException failure) {
+      if (ErrorState.PERMISSION_DENIED.code().equals(failure.getSQLException().getSQLState())) {
+        return UNKNOWN_ROW_COUNT;
+      }
+      throw failure;
+    }
   }
 
   @Override

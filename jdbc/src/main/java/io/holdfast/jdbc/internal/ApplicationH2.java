@@ -1,0 +1,45 @@
+package io.holdfast.jdbc.internal;
+
+import java.sql.SQLException;
+import org.h2.jdbc.JdbcException;
+
+/**
+ * The H2 on the application's class path, which may be of any version or missing. The driver runs
+ * its own relocated copy, but a program may catch H2's exception classes by their original names.
+ */
+final class ApplicationH2 {
+  /** In parts, because the build would relocate the whole name. */
+  private static final String PACKAGE = String.join(".", "org", "h2", "jdbc");
+
+  private ApplicationH2() {}
+
+  /** Converts an exception of the engine to the application's class, if it has that. */
+  static SQLException exceptionOf(SQLException failure) {
+    if (!(failure instanceof JdbcException engine)) {
+      return failure;
+    }
+    try {
+      SQLException converted =
+          Class.forName(PACKAGE + "." + failure.getClass().getSimpleName())
+              .asSubclass(SQLException.class)
+              .getConstructor(
+                  String.class,
+                  String.class,
+                  String.class,
+                  int.class,
+                  Throwable.class,
+                  String.class)
+              .newInstance(
+                  engine.getOriginalMessage(),
+                  engine.getSQL(),
+                  failure.getSQLState(),
+                  failure.getErrorCode(),
+                  failure.getCause(),
+                  null);
+      converted.setStackTrace(failure.getStackTrace());
+      return converted;
+    } catch (ReflectiveOperationException noSuchH2) {
+      return failure;
+    }
+  }
+}
