@@ -22,6 +22,11 @@
     <dependencies>
       <dependency>
         <groupId>io.holdfast</groupId>
+        <artifactId>holdfast-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.holdfast</groupId>
         <artifactId>holdfast-config-source</artifactId>
         <version>${project.version}</version>
       </dependency>

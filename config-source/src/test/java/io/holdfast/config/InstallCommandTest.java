@@ -35,6 +35,10 @@ class InstallCommandTest {
         missing.removeAll(artifacts(module));
       }
     }
+    // The driver is among those dependencies, and has its own.
+    if (!missing.contains("holdfast-driver")) {
+      missing.removeAll(artifacts("driver"));
+    }
     assertEquals(Set.of("holdfast-bom"), missing);
   }
 

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
@@ -92,16 +93,26 @@ class QuarkusGuidesIT {
     store = Drivers.connect(url + "&overrideSchema=true", login);
     store.put("config/orders/flagd", "{\"flags\":{\"express-checkout\":{}}}");
     coordination = Coordination.of(store, "orders", "prod");
-    leaving = instance(url, 0, "-Dslow.every=1s");
+    leaving = instance(url, 0, "-Dslow.every=1s", vertxClient());
     staying = instance(url, HTTP_PORT, "-Dslow.every=off");
     leaving.await("started in");
     staying.await("started in");
   }
 
-  private static JavaProcess instance(String url, int port, String option) throws IOException {
-    return new JavaProcess(
-        JavaProcess.OWN_JAVA,
-        folder,
+  /** The guide's lines for the other gRPC client, without the one that they replace. */
+  private static String[] vertxClient() throws IOException {
+    String page = Files.readString(Flavor.launcher().resolveSibling("docs/guides/grpc-client.md"));
+    String lines = page.replaceFirst("(?s).*Vert.x client.*?```properties\n(.*?)```.*", "$1");
+    return (lines + "quarkus.grpc.clients.store.ssl.trust-store=")
+        .lines()
+        .map(line -> "-D" + line)
+        .toArray(String[]::new);
+  }
+
+  private static JavaProcess instance(String url, int port, String option, String... grpcClient)
+      throws IOException {
+    List<String> arguments = new ArrayList<>(List.of(grpcClient));
+    arguments.addAll(
         List.of(
             "-Dholdfast.config.url=" + url,
             "-Dholdfast.config.driver.password=" + PASSWORD,
@@ -109,11 +120,13 @@ class QuarkusGuidesIT {
             "-Dholdfast.config.publish-schema=" + (port == HTTP_PORT),
             "-Dquarkus.http.port=" + port,
             "-Dquarkus.grpc.clients.store.port=" + TLS_PORT,
+            "-Dquarkus.log.category.\"io.quarkus.grpc.runtime.supports\".level=DEBUG",
             "-Dstore.password=" + PASSWORD,
             "-Dholdfast.config.saved-values=values-" + port,
             option,
             "-jar",
             Path.of("target/quarkus-app/quarkus-run.jar").toAbsolutePath().toString()));
+    return new JavaProcess(JavaProcess.OWN_JAVA, folder, arguments);
   }
 
   @AfterAll
@@ -134,7 +147,11 @@ class QuarkusGuidesIT {
   }
 
   private static HttpResponse<String> send(String path) {
-    URI uri = URI.create("http://127.0.0.1:" + HTTP_PORT + path);
+    return send(HTTP_PORT, path);
+  }
+
+  private static HttpResponse<String> send(int port, String path) {
+    URI uri = URI.create("http://127.0.0.1:" + port + path);
     return HTTP.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
         .join();
   }
@@ -147,15 +164,21 @@ class QuarkusGuidesIT {
 
   @Test
   @Order(1)
-  void aGrpcClientReadsAndWatchesWithItsPermissions() {
-    store.put("public/greeting", "hello");
-    get("/follow?key=public/greeting");
-    store.put("public/greeting", "ahoy");
-    store.delete("public/greeting");
-    Stream.of("hello", "ahoy", "missing")
-        .forEach(value -> staying.await("public/greeting is " + value));
-    assertEquals(500, send("/follow?key=private").statusCode());
-    staying.await("PERMISSION_DENIED");
+  void bothGrpcClientsReadAndWatchWithTheirPermissions() {
+    for (JavaProcess instance : List.of(staying, leaving)) {
+      int port =
+          Integer.parseInt(
+              instance.log().replaceFirst("(?s).*Listening on: http://127.0.0.1:(\\d+).*", "$1"));
+      String key = "public/" + port;
+      store.put(key, "hello");
+      assertEquals(204, send(port, "/follow?key=" + key).statusCode(), instance::log);
+      store.put(key, "ahoy");
+      store.delete(key);
+      Stream.of("hello", "ahoy", "missing").forEach(value -> instance.await(key + " is " + value));
+      assertEquals(500, send(port, "/follow?key=private").statusCode());
+      instance.await("PERMISSION_DENIED");
+    }
+    assertTrue(leaving.log().contains("Creating Vert.x gRPC channel"), leaving::log);
   }
 
   @Test
