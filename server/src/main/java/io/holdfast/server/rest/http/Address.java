@@ -34,7 +34,7 @@ record Address(String path, List<Map.Entry<String, String>> parameters) {
 
   /** A rollout's name with its application, which may have any character but a slash. */
   private static final Pattern QUALIFIED_ROLLOUT =
-      Pattern.compile("(" + ApiGate.ROOT + "/rollouts/)(\\w[\\w.-]*(?:@|%40)[^/]+)(/\\w+|)");
+      Pattern.compile("(" + ApiGate.ROOT + "/rollouts/)(\\w[\\w.-]*(?:@|%40)[^/]+)(/[\\w-]+|)");
 
   /** Throws a {@link Problem} for malformed escapes and for paths that no resource can have. */
   static Address of(String uri) {
