@@ -385,6 +385,16 @@ class ActivityTest {
   }
 
   @Test
+  void aLaterChangeFromASlowClockHidesNoEntry() {
+    put("shop/a", "1");
+    at(-50);
+    put("shop/b", "1");
+    at(1);
+
+    assertInOrder(run("activity", "--since=5m"), "+ a: 1");
+  }
+
+  @Test
   void aDurationDoesNotMoveBetweenPages() {
     put("shop/a", "1");
     put("shop/b", "1");
