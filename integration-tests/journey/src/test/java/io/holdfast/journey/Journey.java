@@ -23,7 +23,7 @@ final class Journey implements AutoCloseable {
   /** Keeps the logs and screenshots after the test. */
   static final Path OUTPUT = Path.of("target", "journey").toAbsolutePath();
 
-  /** The password of the editor, erin, and of the approver, avi. */
+  /** The password of the editor, erin, of the approver, avi, and of olga, who is on call. */
   static final String PASSWORD = "for-this-journey-only";
 
   private static final String AS_ROOT = ". cluster/admin/env.sh";
@@ -58,7 +58,8 @@ final class Journey implements AutoCloseable {
     new User(folder, "").run("holdfast init " + hosts);
     startMembers();
     Files.writeString(folder.resolve("password"), PASSWORD + "\n");
-    root.run("for user in erin avi; do holdfast user add $user --new-password-file password; done");
+    root.run(
+        "for user in erin avi olga; do holdfast user add $user --new-password-file password; done");
     for (Example example : Example.values()) {
       String name = example.application;
       String lines =
@@ -67,6 +68,7 @@ final class Journey implements AutoCloseable {
                   .formatted(name, example.framework));
       root.run("holdfast user grant-role erin " + name + "-editors");
       root.run("holdfast user grant-role avi " + name + "-approvers");
+      root.run("holdfast user grant-role olga " + name + "-on-call");
       applications.put(example, new Application(example, folder.resolve(name), lines));
       if (example == Example.QUARKUS) {
         CoordinationSteps.addTicks(application(example).project());

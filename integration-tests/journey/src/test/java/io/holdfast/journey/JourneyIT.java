@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -202,8 +203,9 @@ class JourneyIT {
   @Order(900)
   @ParameterizedTest
   @EnumSource
-  void aRolloutRestartsTheInstancesAndAFailedStartReachesOnlyOne(Example example) {
+  void aRolloutRestartsTheInstancesAFailedStartReachesOnlyOneAndOnCallUndoesIt(Example example) {
     Supervisor supervisor = new Supervisor(journey.application(example));
+    List<String> before = supervisor.responses("/workers");
     String good = journey.propose(example, "workers=12");
     // A report that an earlier step has left behind would count as a missing instance.
     journey.editor.run(
@@ -218,6 +220,7 @@ class JourneyIT {
               journey.editor.run("holdfast rollout status --wait " + good);
             }));
     assertEquals(List.of("12", "12", "12"), supervisor.responses("/workers"));
+    Instant completed = Instant.now();
 
     String bad = journey.propose(example, "workers=0");
     assertEquals(
@@ -229,6 +232,9 @@ class JourneyIT {
                   7, journey.editor.attempt("holdfast rollout status --wait " + bad).exitCode());
             }));
     assertEquals(List.of("12", "12", "12"), supervisor.responses("/workers"));
+
+    new OnCallSteps(journey).undo(completed, good, supervisor);
+    assertEquals(before, supervisor.responses("/workers"));
   }
 
   private static void changeGreetings(String greeting) {
