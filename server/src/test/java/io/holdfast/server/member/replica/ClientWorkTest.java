@@ -15,6 +15,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.memory.MemoryPlan;
 import io.holdfast.server.memory.Reservation;
 import io.holdfast.server.memory.ResponseMemory;
@@ -186,7 +187,8 @@ class ClientWorkTest {
                     List.of(),
                     Optional.empty(),
                     false,
-                    false)));
+                    false,
+                    member.extensions().get(DraftService.class))));
   }
 
   @Test
