@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Finds the longest common subsequence of two lists of lines, with Myers' algorithm. */
+/**
+ * Finds the longest common subsequence of two lists of lines, with Myers' algorithm. Unlike a diff
+ * library, it limits its memory and charges its work to the {@link WorkMeter}.
+ */
 final class LineMatching {
   /** The memory grows with the square of this. */
   private static final int EDITS_MAX = 1_000;

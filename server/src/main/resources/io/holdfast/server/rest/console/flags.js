@@ -25,10 +25,11 @@ import {layerName, quiet, shownProperty} from './values.js';
  */
 export function flagsTab(place, signal) {
   return livePart(signal, concerns(place), async () => {
+    /** @type {{flags?: Flag[], properties: Property[], layers: string[], revision: number}} */
     const {flags = [], properties, layers, revision} = await readProperties(place);
-    const byName = new Map(properties.map(property => [property.name, property]));
+    const byName = Object.fromEntries(properties.map(property => [property.name, property]));
     const rows = flags.map(flag => {
-      const property = byName.get(flag.property);
+      const property = byName[flag.property];
       const [layer] = writableLayers(property, layers);
       return row(flag, property, place, layer && (replacements => save(place, {property, revision, layer}, flag, replacements)));
     });
@@ -37,7 +38,7 @@ export function flagsTab(place, signal) {
         element('code', {}, 'features.express-checkout'), '.');
     }
     // The controls keep the positions in one version of a value, so each version must replace them.
-    const version = flags.map(flag => byName.get(flag.property).source.modRevision).join();
+    const version = flags.map(flag => byName[flag.property].source.modRevision).join();
     return [element('div', {'data-version': version}, table('Feature flags', ['Flag', 'State', 'Value', 'Definition'], rows)),
       note('A disabled flag returns the default in the application’s code. To change a rule, edit the property flagd.')];
   });
@@ -71,7 +72,7 @@ function row(flag, property, place, write) {
  * @returns {HTMLElement}
  */
 function toggle(label, {on, span, opposite}, words, write) {
-  return button(words[on ? 0 : 1], () => write([[span, opposite]]),
+  return button(words[on ? 0 : 1], () => write?.([[span, opposite]]),
     {role: 'switch', class: 'switch', 'aria-checked': String(on), 'aria-label': label, disabled: !write});
 }
 
@@ -86,8 +87,8 @@ function percentageField(name, {value, onSpan, offSpan}, write) {
   return form(async () => {
     // Weights are whole numbers.
     const thousandths = Math.round(field.valueAsNumber * 1000);
-    const unit = [1000, 100, 10, 1].find(one => thousandths % one === 0);
-    await write([[onSpan, String(thousandths / unit)], [offSpan, String((100_000 - thousandths) / unit)]]);
+    const unit = [1000, 100, 10].find(one => thousandths % one === 0) ?? 1;
+    await write?.([[onSpan, String(thousandths / unit)], [offSpan, String((100_000 - thousandths) / unit)]]);
     field.form?.reset();
   }, element('div', {class: 'percentage'}, field, '%', write && element('button', {class: 'small', 'aria-label': `Set the percentage of ${name}`}, 'Set')));
 }
