@@ -252,8 +252,10 @@ final class Caller {
   void logNote(Metadata headers) {
     String note = headers.get(NOTE);
     if (note != null && !note.equals(lastNote.getAndSet(note))) {
+      // The notes of a write have no subject; any other is a whole sentence.
+      boolean ofWrite = note.startsWith("accepted") || note.startsWith("not checked");
       System.getLogger("io.holdfast.driver.notes")
-          .log(System.Logger.Level.WARNING, "the write was " + note);
+          .log(System.Logger.Level.WARNING, ofWrite ? "the write was " + note : note);
     }
   }
 
