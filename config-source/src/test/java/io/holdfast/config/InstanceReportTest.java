@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
@@ -49,7 +50,9 @@ class InstanceReportTest extends ApplicationWithStore {
         "holdfast/instances/shop/" + Long.toHexString(report.leaseId()), report.key().asUtf8());
     Map<String, Object> told = new Yaml().load(report.value().asUtf8());
     assertEquals(
-        Set.of("format", "instance", "revision", "since", "prefixes", "evidence"), told.keySet());
+        Set.of("format", "instance", "revision", "startRevision", "since", "prefixes", "evidence"),
+        told.keySet());
+    assertTrue(((Number) told.get("startRevision")).longValue() < second, told::toString);
     assertEquals("shop \"0\"", told.get("instance"));
     assertEquals(List.of("shop/", "application/"), told.get("prefixes"));
 

@@ -125,6 +125,7 @@ public final class InstanceReport implements AutoCloseable {
   private final LeasedWriter writer;
   private final ReportDelay delay = new ReportDelay();
   private volatile Optional<Running> running = Optional.empty();
+  private volatile long startRevision;
   private volatile Applied applied = new Applied(Outcome.APPLIED, Optional.empty());
   private volatile Participation participation =
       new Participation(Optional.empty(), Phase.RUNNING, List.of(), Optional.empty());
@@ -189,6 +190,9 @@ public final class InstanceReport implements AutoCloseable {
 
   /** Notes the revision that is in force; called by the watch. */
   public void runs(long revision) {
+    if (running.isEmpty()) {
+      startRevision = revision;
+    }
     if (running.filter(known -> known.revision() == revision).isEmpty()) {
       running = Optional.of(new Running(revision, Instant.now()));
     }
@@ -385,6 +389,7 @@ public final class InstanceReport implements AutoCloseable {
     State now = content.state();
     Map<String, Object> json = JsonText.object("format", 1, "instance", instanceName());
     json.put("revision", now.running().revision());
+    json.put("startRevision", startRevision);
     json.put("since", now.running().since());
     json.put("prefixes", prefixes());
     if (layers.dialect() != Dialect.SMALLRYE) {
