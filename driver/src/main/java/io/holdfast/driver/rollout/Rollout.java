@@ -240,8 +240,8 @@ public record Rollout(
    * @param restartCandidates only from {@link Rollouts#get}, while a stage waits for another
    *     instance to start: those that match it and run without the change
    * @param awaitingRestart once it has completed: the instances of its layers that get the stored
-   *     values only when they restart. Only from {@link Rollouts#get}, and for the latest of each
-   *     environment in the list of a target
+   *     values only when they restart. In a list, an environment's earlier rollouts have only those
+   *     that wait for their own changes
    * @param restarting whether it has ended, but the leader still restarts instances for it
    */
   public record Findings(

@@ -31,6 +31,7 @@ final class ActivityPage {
 
   private final HistoryReader reader;
   private final RolloutActivity rollouts;
+  private final RolloutActivity.Entries rolloutEntries;
   private final Period period;
   private final int limit;
   private final boolean reveal;
@@ -48,6 +49,7 @@ final class ActivityPage {
       HistoryReader reader, RolloutActivity rollouts, PageToken start, int limit, boolean reveal) {
     this.reader = reader;
     this.rollouts = rollouts;
+    this.rolloutEntries = rollouts.entries(reader.store(), reader.caller());
     this.period = start.period();
     this.position = start.after();
     this.limit = limit;
@@ -101,8 +103,7 @@ final class ActivityPage {
             scope,
             reveal,
             secrets.computeIfAbsent(position.target(), first -> new HashSet<>()));
-    List<RolloutActivity.Entry> found =
-        rollouts.at(reader.store(), reader.caller(), application, revision);
+    List<RolloutActivity.Entry> found = rolloutEntries.at(application, revision);
     Optional<Change> change =
         match.write().isPresent() || !found.isEmpty()
             ? compare(listing, match)

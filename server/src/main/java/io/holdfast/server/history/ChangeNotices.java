@@ -143,6 +143,7 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
             note.timeMillis(),
             "history-of/" + page.substring(0, page.length() - 1),
             "",
-            SkippedApproval.in(note)));
+            SkippedApproval.in(note),
+            Notice.Restarts.NONE));
   }
 }

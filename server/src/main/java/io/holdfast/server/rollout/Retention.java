@@ -5,16 +5,21 @@ import java.util.List;
 
 /** Bounds what drafts and ended rollouts take in the store. */
 public final class Retention {
-  /** How many ended rollouts an environment keeps. */
-  public static final int ENDED_PER_SCOPE_MAX = 20;
-
+  private static final int ENDED_PER_SCOPE_MAX = 20;
+  private static final int RESTARTS_PER_SCOPE_MAX = 5;
   private static final int RECORDS_PER_AUTHOR_MAX = 1_000;
   private static final long BYTES_PER_AUTHOR_MAX = 128 << 20;
 
   private Retention() {}
 
+  /** How many ended records of this kind an environment keeps. Restarts are counted apart. */
+  public static int keptLike(Summary one) {
+    return one.restartOnly() ? RESTARTS_PER_SCOPE_MAX : ENDED_PER_SCOPE_MAX;
+  }
+
   /**
-   * Returns the ended rollouts to delete to make room for a draft.
+   * Returns the ended rollouts to delete to make room for a new record. A restart makes room only
+   * among restarts.
    *
    * @param others those that share its limits, the most recently changed first
    * @throws io.holdfast.server.error.StoreException INVALID_ROLLOUT if the author's drafts alone
@@ -36,17 +41,22 @@ public final class Retention {
     }
     List<Summary> expired = new ArrayList<>();
     String scope = added.scope();
-    int ofScope = 0;
+    int rollouts = 0;
+    int restarts = 0;
     for (Summary other : others) {
-      if (!other.hasEnded() || other.restarting() || other.hasDeadline()) {
+      if (!other.hasEnded()
+          || other.restarting()
+          || other.hasDeadline()
+          || (added.isRestartOnly() && !other.restartOnly())) {
         continue;
       }
       boolean own = sameAuthor(added, other);
       records += own ? 1 : 0;
       bytes += own ? other.bytes() : 0;
       boolean sameScope = other.scope().equals(scope);
-      ofScope += sameScope ? 1 : 0;
-      if ((sameScope && ofScope > ENDED_PER_SCOPE_MAX)
+      rollouts += sameScope && !other.restartOnly() ? 1 : 0;
+      restarts += sameScope && other.restartOnly() ? 1 : 0;
+      if ((sameScope && (other.restartOnly() ? restarts : rollouts) > keptLike(other))
           || (own && (records > RECORDS_PER_AUTHOR_MAX || bytes > BYTES_PER_AUTHOR_MAX))) {
         expired.add(other);
       }

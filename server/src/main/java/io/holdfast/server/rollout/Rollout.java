@@ -151,6 +151,11 @@ public record Rollout(
     return draft.keys() == 0;
   }
 
+  /** Whether it has stored values that every instance which ran before gets only at a restart. */
+  public boolean isRevertWithRestarts() {
+    return state == State.COMPLETED && run.restartsAfterWrite() && !isRestartOnly();
+  }
+
   public boolean hasEnded() {
     return state == State.COMPLETED || state == State.ROLLED_BACK;
   }

@@ -217,9 +217,8 @@ public final class RolloutJson {
             report.path("starting").asBoolean(),
             report.path("stopping").asBoolean(),
             trials(report.path("rollouts")),
-            Optional.of(report.path("restart"))
-                .filter(JsonNode::isObject)
-                .map(RolloutJson::answer)));
+            Optional.of(report.path("restart")).filter(JsonNode::isObject).map(RolloutJson::answer),
+            report.path("startRevision").asLong(Long.MAX_VALUE)));
   }
 
   private static RestartConsent.Answer answer(JsonNode answer) {

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +85,11 @@ public record RolloutReader(StoreView view) {
 
   public long creationOf(Draft draft) {
     return creationOf(RolloutKeys.parts(draft.id()));
+  }
+
+  /** The revision that has written the changes of a draft; 0 if none has. */
+  public long publicationOf(String draftId) {
+    return creationOf(KeyRange.single(RolloutKeys.completed(draftId)));
   }
 
   /** The content type of a key that exists, which is empty if it has none. */
@@ -192,6 +198,7 @@ public record RolloutReader(StoreView view) {
         pair ->
             RolloutJson.report(Key.of(pair.key()), pair.value())
                 .filter(one -> reach.includes(one.prefixes()))
+                .map(one -> one.runningAt(pair.createRevision()))
                 .ifPresent(
                     one -> {
                       if (!one.isEligible()
@@ -257,6 +264,30 @@ public record RolloutReader(StoreView view) {
 
   public Set<String> outdatedBy(Rollout rollout) {
     return outdatedBy(rollout.draft().id(), rollout.state());
+  }
+
+  /**
+   * Also has the instances that were starting at the moment of a revert. They had no ID to note
+   * yet, but had already read the former values.
+   */
+  public Set<String> outdatedBy(Rollout rollout, List<Instance> reporting) {
+    Set<String> ids = new HashSet<>(outdatedBy(rollout));
+    if (rollout.isRevertWithRestarts()) {
+      startedBefore(rollout, reporting).stream()
+          .filter(Instance::isEligible)
+          .forEach(one -> ids.add(one.id()));
+    }
+    return ids;
+  }
+
+  /** The instances that read a rollout's layers, and have started before it was published. */
+  public List<Instance> startedBefore(Rollout rollout, List<Instance> reporting) {
+    long published = publicationOf(rollout.draft().id());
+    Reach reach = rollout.reach();
+    WorkMeter.spend(reporting.size());
+    return reporting.stream()
+        .filter(one -> one.startRevision() < published && reach.includes(one.prefixes()))
+        .toList();
   }
 
   private Set<String> namesUnder(String prefix) {

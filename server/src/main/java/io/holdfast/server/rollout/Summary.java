@@ -20,6 +20,8 @@ public record Summary(
     boolean paused,
     boolean restart,
     boolean restarting,
+    boolean restartOnly,
+    boolean revertWithRestarts,
     long updatedMillis,
     long startedMillis) {
   public static final Comparator<Summary> NEWEST_FIRST =
@@ -42,6 +44,8 @@ public record Summary(
         one.run().paused(),
         one.run().options().restart(),
         one.isRestarting(),
+        one.isRestartOnly(),
+        one.isRevertWithRestarts(),
         one.updatedMillis(),
         one.start().millis());
   }

@@ -263,7 +263,7 @@ final class Delivery {
 
   /** A base layer concerns every profile. */
   private boolean isWanted(Notice notice) {
-    return hook.events().contains(notice.event())
+    return hook.wants(notice.event())
         && (hook.profiles().isEmpty()
             || notice.layers().stream()
                 .anyMatch(

@@ -106,6 +106,9 @@ final class Message {
     if (!notice.approver().isEmpty()) {
       data.put("approver", notice.approver());
     }
+    if (notice.restarts() != Notice.Restarts.NONE) {
+      data.put("restarts", Ascii.toLowerCase(notice.restarts().name()));
+    }
     notice
         .skipped()
         .map(skip -> JsonText.object("user", skip.user(), "reason", skip.reason()))
@@ -126,7 +129,11 @@ final class Message {
           case Webhook.APPROVAL_SKIPPED ->
               (notice.draft().isEmpty() ? "A change of " + where : "The rollout " + draft)
                   + " has skipped its approval.";
-          case Webhook.COMPLETED -> "The rollout " + draft + " has completed.";
+          case Webhook.COMPLETED -> "The rollout " + draft + completion();
+          case Webhook.RESTART_FAILED ->
+              "The restarts of "
+                  + draft
+                  + " have stopped. Instances may still run without the stored values.";
           case Webhook.ROLLED_BACK -> "The rollout " + draft + " was rolled back.";
           default -> "The configuration of " + where + " has changed.";
         };
@@ -148,6 +155,14 @@ final class Message {
         + line("Reason", notice.reason())
         + notice.skipped().map(this::lineOf).orElse("")
         + line("Detail", detailIsMark ? "" : notice.detail());
+  }
+
+  private String completion() {
+    return switch (notice.restarts()) {
+      case NONE -> " has completed.";
+      case RUNNING -> " has stored its values, and instances are still being restarted.";
+      case REQUIRED -> " has stored its values, but instances wait for a restart.";
+    };
   }
 
   private String lineOf(SkippedApproval skip) {

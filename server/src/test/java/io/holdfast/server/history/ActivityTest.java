@@ -193,6 +193,16 @@ class ActivityTest {
   }
 
   @Test
+  void aRolloutNeedsItsRestartEvenAfterALaterOne() {
+    report("yard", "'revision':1000000,");
+    publish("slow", "yard/a", "1");
+    report("yard", "'revision':1000000,'restartRequired':['a'],");
+    at(1);
+    publish("later", "yard/b", "1");
+    assertInOrder(run("activity"), "rollout later", "rollout slow completed, restart required");
+  }
+
+  @Test
   void aRestartIsListedWithItsReason() {
     publish("manual", "depot/a", "1");
     report("depot", "'revision':1000000,'restart':{},'restartRequired':['a'],");

@@ -15,10 +15,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Writes the reports of an application's instances, as its ConfigSource would. */
 public record Reports(Connection store, String application) {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Pattern START_REVISION = Pattern.compile("\"startRevision\":\\d+,");
 
   /** An instance that runs with the stored values. */
   public void announce(String id) {
@@ -35,12 +38,22 @@ public record Reports(Connection store, String application) {
     write(id, "'restart':{},'revision':" + revision + "," + fields, "");
   }
 
-  /** Answers that it is ready, with its ID as the consent. */
+  /** Writes the report of an instance that takes no part in rollouts yet; returns its revision. */
+  public long startWithoutId(String id) {
+    String report = "{'format':1,'instance':'pod-%s','revision':1,'prefixes':['config/%s/']}";
+    return store.put(keyOf(id), report.formatted(id, application).replace('\'', '"')).revision();
+  }
+
+  /** Answers that it is ready, with its ID as the consent. It keeps the revision of its start. */
   public void answerCheck(RestartRequest check) {
+    Matcher start =
+        START_REVISION.matcher(
+            store.get(keyOf(check.instance())).map(pair -> pair.value().asUtf8()).orElse(""));
     write(
         check.instance(),
-        "'restart':{'run':'%s','check':%d,'ready':true,'consent':'%s'},"
-            .formatted(check.run(), check.check(), check.instance()),
+        (start.find() ? start.group() : "")
+            + "'restart':{'run':'%s','check':%d,'ready':true,'consent':'%s'},"
+                .formatted(check.run(), check.check(), check.instance()),
         "");
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +132,99 @@ class UndoRestartsTest {
     assertTrue(ann.abort(name, "").findings().restarting());
     assertEquals(List.of("a"), replaceAll(name));
     assertEquals(List.of("pod-b"), awaiting(name));
+  }
+
+  @Test
+  void everyListSaysThatInstancesWaitEvenAfterALaterRollout() {
+    rollOutWithRestarts();
+    ann.revertWithoutRestarts("more", false);
+    assertEquals(2, awaitingInList(ann.list(""), "revert-more"));
+    publish("later", LAYER + "color");
+    assertEquals(2, awaitingInList(ann.list(""), "revert-more"));
+    assertEquals(2, awaitingInList(ann.list(LAYER), "revert-more"));
+    assertEquals(0, awaitingInList(ann.list(LAYER), "later"));
+  }
+
+  @Test
+  void anEarlierRolloutIsMarkedOnlyForItsOwnPropertyAndTheInstancesThatRanThen() {
+    publish("before-start", KEY);
+    reports.offerExit("a");
+    publish("live", LAYER + "color");
+    publish("more", KEY);
+    publish("latest", LAYER + "size");
+    reports.offerExit("a", 1, WAITS);
+    List<Rollout> all = ann.list("");
+    assertEquals(
+        List.of(0, 0, 1, 1),
+        Stream.of("before-start", "live", "more", "latest")
+            .map(name -> awaitingInList(all, name))
+            .toList());
+  }
+
+  @Test
+  void anApplicationsListSaysThatInstancesWaitForASharedLayer() {
+    Rollouts admin = Administration.of(root).rollouts();
+    reports.offerExit("a", 1, WAITS);
+    admin.create(Teams.draft("shared", "config/application/workers", "4"));
+    admin.start("shared", AT_ONCE);
+    assertEquals(1, awaitingInList(admin.listReaching(LAYER), "shared"));
+  }
+
+  @Test
+  void restartsDoNotEvictARollout() {
+    publish("more", KEY);
+    for (int round = 0; round < 22; round++) {
+      reports.offerExit("a" + round, 1, WAITS);
+      String name = ann.restart(LAYER, Duration.ZERO, true).orElseThrow().name();
+      root.delete(reports.keyOf("a" + round));
+      reports.await(name, false, now -> !now.findings().restarting());
+    }
+    assertEquals(Rollout.State.COMPLETED, ann.revert("more", false).state());
+    assertEquals(5, ann.list(LAYER).stream().filter(one -> one.draft().keys() == 0).count());
+  }
+
+  @Test
+  void aRevertRestartsTheInstancesThatWereStartingAtThatMoment() {
+    rollOutWithRestarts();
+    long before = reports.startWithoutId("c");
+    String name = ann.revert("more", false).name();
+    reports.offerExit("c");
+    reports.offerExit("d", before, "'startRevision':" + before + ",");
+    long after = root.put("other", "").revision();
+    reports.offerExit("e", after, "'startRevision':" + after + ",");
+    assertEquals(List.of("a", "b", "c", "d"), replaceAll(name));
+    assertEquals(List.of(), awaiting(name));
+  }
+
+  @Test
+  void anInstanceWhoseStartOutlastsTheRestartsIsNamedAndARequestRestartsIt() {
+    rollOutWithRestarts();
+    reports.startWithoutId("c");
+    String name = ann.revert("more", false).name();
+    assertEquals(List.of("a", "b"), replaceAll(name));
+    assertEquals(List.of("pod-c"), awaiting(name));
+
+    reports.offerExit("c", root.put("other", "").revision(), "");
+    for (String id : List.of("a2", "b2")) {
+      reports.offerExit(id, root.put("other", "").revision(), "");
+    }
+    assertEquals(List.of("c"), replaceAll(restart(Duration.ZERO)));
+    assertEquals(List.of(), awaiting(name));
+  }
+
+  private void publish(String name, String key) {
+    ann.create(Teams.draft(name, key, name));
+    ann.start(name, AT_ONCE);
+  }
+
+  private static int awaitingInList(List<Rollout> list, String name) {
+    return list.stream()
+        .filter(one -> one.name().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .findings()
+        .awaitingRestart()
+        .count();
   }
 
   /** Leaves the instances a and b, which do not know that they have read the property only once. */

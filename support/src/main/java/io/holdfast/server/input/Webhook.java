@@ -43,8 +43,10 @@ public record Webhook(
   public static final String ROLLED_BACK = "rolled-back";
   public static final String APPROVED = "approved";
   public static final String APPROVAL_SKIPPED = "approval-skipped";
+  public static final String RESTART_FAILED = "restart-failed";
   public static final List<String> EVENTS =
-      List.of(CHANGED, APPROVAL, APPROVED, APPROVAL_SKIPPED, COMPLETED, ROLLED_BACK);
+      List.of(
+          CHANGED, APPROVAL, APPROVED, APPROVAL_SKIPPED, COMPLETED, ROLLED_BACK, RESTART_FAILED);
 
   private static final List<String> DEFAULT_EVENTS =
       List.of(CHANGED, APPROVAL, COMPLETED, ROLLED_BACK);
@@ -104,6 +106,13 @@ public record Webhook(
   public TextFormat effectiveTextFormat() {
     boolean slack = url.getHost().matches("(?i)hooks\\.slack(-gov)?\\.com\\.?");
     return textFormat.orElse(slack ? TextFormat.SLACK : TextFormat.MARKDOWN);
+  }
+
+  /**
+   * Whether it is sent an event. One that hears of failed rollouts hears of failed restarts too.
+   */
+  public boolean wants(String event) {
+    return events.contains(event) || (event.equals(RESTART_FAILED) && events.contains(ROLLED_BACK));
   }
 
   /** Whether all members must support feature level 10. */

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param timeMillis 0 if unknown; the message then has the time at which it is sent
  * @param page the path of the console's page, unencoded
  * @param approver only for an approval
+ * @param restarts only for a completed rollout
  */
 public record Notice(
     String event,
@@ -42,8 +43,18 @@ public record Notice(
     long timeMillis,
     String page,
     String approver,
-    Optional<SkippedApproval> skipped) {
+    Optional<SkippedApproval> skipped,
+    Restarts restarts) {
   private static final int DOCUMENT_BYTES_MAX = 256 << 10;
+
+  /** Whether instances are known to run without the values that a rollout has stored. */
+  public enum Restarts {
+    NONE,
+    /** The leader is restarting them. */
+    RUNNING,
+    /** Somebody has to restart them. */
+    REQUIRED
+  }
 
   public Notice(
       String event,
@@ -68,7 +79,8 @@ public record Notice(
         timeMillis,
         page,
         "",
-        Optional.empty());
+        Optional.empty(),
+        Restarts.NONE);
   }
 
   /** What a feature adds to report its events. It derives them from the replicated state alone. */

@@ -12,10 +12,16 @@ public interface OutdatedInstances {
    * An instance that runs without some stored value.
    *
    * @param id empty if it takes no part in rollouts
-   * @param behind whether it has only not reported the latest change, and may yet apply it
+   * @param properties some of those that it names as the cause
    */
-  record Outdated(String id, String name, boolean behind) {}
+  record Outdated(String id, String name, List<String> properties) {}
 
-  /** Leaves out an instance that has rejected a value, because it could not start with that. */
+  /**
+   * Includes an instance that has only not reported the latest change. Leaves out one that has
+   * rejected a value, because it could not start with that.
+   */
   List<Outdated> in(StoreView view, Reach reach);
+
+  /** Only those that report that they need a restart. It parses no report if none does. */
+  List<Outdated> needingRestart(StoreView view, Reach reach);
 }

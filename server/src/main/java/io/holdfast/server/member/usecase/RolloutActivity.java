@@ -74,11 +74,17 @@ public interface RolloutActivity {
       boolean wide,
       boolean mayUndo) {}
 
+  /** Describes rollouts for one request, so that they can share the instances' reports. */
+  interface Entries {
+    /** The rollouts that are listed at a revision, which is usually one or none. */
+    List<Entry> at(ApplicationKeys application, long revision);
+  }
+
   /** Offers the rollouts that were in progress at any time of a period. */
   void collect(StoreView store, Caller caller, Period period, Collector collector);
 
-  /** The rollouts that are listed at a revision, which is usually one or none. */
-  List<Entry> at(StoreView store, Caller caller, ApplicationKeys application, long revision);
+  /** Returns what describes the entries of one page. */
+  Entries entries(StoreView store, Caller caller);
 
   /** The readable layers whose rollouts since a time may have been deleted to make room. */
   List<String> layersWithExpired(StoreView store, Caller caller, long sinceMillis, int limit);

@@ -82,7 +82,7 @@ public record Rollout(
         Names stillRunning,
     @Schema(
             description =
-                "Once it has completed: the instances of its layers that get the stored values only when they restart. After a get, and for the latest of each environment in the listing of a target.")
+                "Once it has completed: the instances of its layers that get the stored values only when they restart. In a list, an environment's earlier rollouts have only those that wait for their own changes.")
         Names awaitingRestart,
     @Schema(
             description =

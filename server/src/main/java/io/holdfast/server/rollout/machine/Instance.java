@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param stopping whether it is shutting down in an orderly way
  * @param trials by the ID of the run
  * @param restart present if it exits when the leader asks it to
+ * @param startRevision it has started with the values of this revision, or of an earlier one
  */
 public record Instance(
     String id,
@@ -27,7 +28,50 @@ public record Instance(
     boolean starting,
     boolean stopping,
     Map<String, Trial> trials,
-    Optional<RestartConsent.Answer> restart) {
+    Optional<RestartConsent.Answer> restart,
+    long startRevision) {
+
+  /** Creates one of which it is unknown when it has started. */
+  public Instance(
+      String id,
+      String application,
+      String name,
+      long revision,
+      List<String> labels,
+      List<String> prefixes,
+      boolean starting,
+      boolean stopping,
+      Map<String, Trial> trials,
+      Optional<RestartConsent.Answer> restart) {
+    this(
+        id,
+        application,
+        name,
+        revision,
+        labels,
+        prefixes,
+        starting,
+        stopping,
+        trials,
+        restart,
+        Long.MAX_VALUE);
+  }
+
+  /** Adds that it was running at a revision, which is all that an earlier library lets us know. */
+  public Instance runningAt(long known) {
+    return new Instance(
+        id,
+        application,
+        name,
+        revision,
+        labels,
+        prefixes,
+        starting,
+        stopping,
+        trials,
+        restart,
+        Math.min(startRevision, known));
+  }
 
   /**
    * Identifies the instances that can serve in its place: those of its application and profiles.

@@ -15,6 +15,7 @@ import io.holdfast.server.rollout.machine.RestartQueue;
 import io.holdfast.server.rollout.machine.Restarts;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.machine.Step;
+import io.holdfast.server.rollout.machine.Turn;
 import io.holdfast.server.service.Requester;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,20 @@ import java.util.stream.Collectors;
 
 /** Connects {@link Restarts} to the store, and keeps two rollouts from restarting one instance. */
 record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
+  /** Starts the reason of a completed rollout whose restarts a user has stopped. */
+  static final String STOPPED = "its restarts were stopped";
+
+  private static final String FAILED = "no further instance is restarted: ";
+
+  /** Says why the restarts after a rollout's end have failed, or were stopped. */
+  static Optional<String> failureOf(Rollout rollout) {
+    String reason = rollout.reason();
+    int failure = reason.lastIndexOf(FAILED);
+    if (failure >= 0 && rollout.run().turn().phase() == Turn.Phase.ENDED) {
+      return Optional.of(reason.substring(failure + FAILED.length()));
+    }
+    return Optional.of(reason).filter(text -> text.startsWith(STOPPED));
+  }
 
   /** The record holds the state of the restarts, so it must stay until they have ended. */
   static void requireEnded(Rollout rollout) {
@@ -154,7 +169,7 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
             rollout.title(),
             purposeOf(rollout),
             reader.restartRequests(rollout),
-            reader.outdatedBy(rollout),
+            reader.outdatedBy(rollout, eligible),
             queued ? Set.of() : contested(rollout, eligible),
             queued ? ahead(rollout, eligible) : Optional.empty()));
   }
@@ -202,7 +217,7 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
     String reason =
         rollout.reason()
             + (failure.isEmpty() || rollout.reason().isEmpty() ? "" : "; ")
-            + (failure.isEmpty() ? "" : "no further instance is restarted: " + failure);
+            + (failure.isEmpty() ? "" : FAILED + failure);
     Rollout next =
         rollout
             .at(run.with(run.turn().ended()), rollout.updatedMillis())

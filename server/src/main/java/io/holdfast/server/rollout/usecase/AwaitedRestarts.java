@@ -1,31 +1,45 @@
 package io.holdfast.server.rollout.usecase;
 
+import com.google.common.base.Suppliers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.member.usecase.OutdatedInstances;
 import io.holdfast.server.member.usecase.OutdatedInstances.Outdated;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Summary;
+import io.holdfast.server.rollout.Value;
 import io.holdfast.server.rollout.machine.Instance;
 import io.holdfast.server.rollout.machine.Names;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Finds the instances that wait for a restart: those that report it, and those that a rollout with
  * restarts has left with other values. An instance does not know of every property that it has read
- * only once.
+ * only once. An object serves one request.
  */
-record AwaitedRestarts(StepRunner steps, RolloutReader reader, OutdatedInstances states) {
+final class AwaitedRestarts {
   private static final int NAMES_MAX = 100;
+  private static final Pattern SEPARATORS = Pattern.compile("[^\\p{L}\\p{N}]");
 
   /** Those that can take part in rollouts, and the names of the others. */
   record Found(List<Instance> eligible, List<String> others) {
@@ -34,68 +48,190 @@ record AwaitedRestarts(StepRunner steps, RolloutReader reader, OutdatedInstances
     }
   }
 
+  /** The reports of the instances that read a set of layers, which are read when first needed. */
+  private record Environment(
+      String scope, Supplier<List<Instance>> reporting, Supplier<List<Outdated>> needingRestart) {}
+
+  private final StepRunner steps;
+  private final RolloutReader reader;
+  private final OutdatedInstances states;
+
+  /** Only one is kept, so that a list needs no more memory than a single rollout. */
+  private Optional<Environment> lastRead = Optional.empty();
+
+  AwaitedRestarts(StepRunner steps, RolloutReader reader, OutdatedInstances states) {
+    this.steps = steps;
+    this.reader = reader;
+    this.states = states;
+  }
+
   /** Includes those that have not reported the latest change yet, which may need a restart too. */
   Found toRestart(Rollout restart, List<Instance> reporting) {
     ApplicationKeys application = restart.place();
+    List<Summary> withRestarts =
+        (application.isShared()
+                ? steps.index().under(reader, application.root())
+                : application.owners().stream().flatMap(one -> steps.index().changing(reader, one)))
+            .filter(Summary::restart)
+            .toList();
     Set<String> noted = new HashSet<>();
-    (application.isShared()
-            ? steps.index().under(reader, application.root())
-            : application.owners().stream().flatMap(one -> steps.index().changing(reader, one)))
-        .filter(Summary::restart)
-        .forEach(one -> noted.addAll(reader.outdatedBy(one.draftId(), one.state())));
-    return found(reporting, noted, states.in(reader.view(), restart.reach()));
+    Set<Instance> earlier = new LinkedHashSet<>();
+    for (Summary one : withRestarts) {
+      noted.addAll(reader.outdatedBy(one.draftId(), one.state()));
+      if (one.revertWithRestarts()) {
+        WorkMeter.part(() -> reader.find(one.name()))
+            .ifPresent(revert -> earlier.addAll(reader.startedBefore(revert.rollout(), reporting)));
+      }
+    }
+    return found(reporting, noted, earlier, states.in(reader.view(), restart.reach()));
   }
 
-  private static Found found(List<Instance> reporting, Set<String> noted, List<Outdated> reported) {
+  private static Found found(
+      List<Instance> reporting,
+      Set<String> noted,
+      Collection<Instance> earlier,
+      List<Outdated> reported) {
     Set<String> ids = new HashSet<>(noted);
+    earlier.forEach(one -> ids.add(one.id()));
     reported.forEach(one -> ids.add(one.id()));
+    List<String> others =
+        reported.stream().filter(one -> one.id().isEmpty()).map(Outdated::name).toList();
+    Set<String> known = Set.copyOf(others);
     return new Found(
         reporting.stream()
             .filter(one -> one.isEligible() && !one.stopping() && ids.contains(one.id()))
             .toList(),
-        reported.stream().filter(one -> one.id().isEmpty()).map(Outdated::name).toList());
+        Stream.concat(
+                others.stream(),
+                earlier.stream()
+                    .filter(
+                        one -> !one.isEligible() && !one.stopping() && !known.contains(one.name()))
+                    .map(Instance::name))
+            .toList());
   }
 
-  /** Adds them to the status of a completed rollout. */
+  /** Adds to the status of a completed rollout all instances of its layers that wait. */
   Status addTo(Status status, Permissions permissions) {
     Rollout rollout = status.rollout();
+    return rollout.state() == Rollout.State.COMPLETED
+        ? with(status, namesOf(rollout, environmentOf(rollout).needingRestart().get()), permissions)
+        : status;
+  }
+
+  /** Adds {@link #inList} to each, and keeps their order. */
+  List<Status> addTo(List<Status> listed, Permissions permissions) {
+    List<Status> all = new ArrayList<>(listed);
+    Map<String, List<Integer>> byScope =
+        IntStream.range(0, all.size())
+            .boxed()
+            .collect(Collectors.groupingBy(at -> listed.get(at).rollout().scope()));
+    for (List<Integer> environment : byScope.values()) {
+      for (int at : environment) {
+        Status one = listed.get(at);
+        all.set(at, with(one, WorkMeter.part(() -> inList(one.rollout())), permissions));
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Names the instances that wait for a listed rollout. The latest of an environment has all that
+   * report it, whatever the cause, and an earlier one only those that wait for its own changes.
+   */
+  List<String> inList(Rollout rollout) {
     if (rollout.state() != Rollout.State.COMPLETED) {
+      return List.of();
+    }
+    List<Outdated> reported = environmentOf(rollout).needingRestart().get();
+    return namesOf(
+        rollout, reported.isEmpty() || isLatest(rollout) ? reported : causedBy(rollout, reported));
+  }
+
+  private boolean isLatest(Rollout rollout) {
+    String scope = rollout.scope();
+    return steps
+        .index()
+        .of(reader, rollout.target())
+        .filter(one -> one.state() == Rollout.State.COMPLETED && one.scope().equals(scope))
+        .filter(one -> one.restartOnly() == rollout.isRestartOnly())
+        .noneMatch(one -> one.updatedMillis() > rollout.updatedMillis());
+  }
+
+  /** A draft of several parts is too large to read for a list, so it counts as a cause. */
+  private List<Outdated> causedBy(Rollout rollout, List<Outdated> reported) {
+    Set<List<String>> earlier =
+        reader.startedBefore(rollout, environmentOf(rollout).reporting().get()).stream()
+            .map(one -> List.of(one.id(), one.name()))
+            .collect(Collectors.toSet());
+    List<Outdated> ranThen =
+        reported.stream().filter(one -> earlier.contains(List.of(one.id(), one.name()))).toList();
+    if (ranThen.isEmpty() || rollout.draft().parts() > 1) {
+      return ranThen;
+    }
+    Set<String> changed = new HashSet<>();
+    for (Change change : reader.changes(rollout.draft())) {
+      String key = change.key().toString();
+      Notice.propertiesOf(
+              key.substring(rollout.layerOf(key).length()),
+              change.before().map(Value::bytes),
+              change.after().map(Value::bytes))
+          .forEach(name -> changed.add(comparable(name)));
+    }
+    return ranThen.stream()
+        .filter(
+            one ->
+                one.properties().stream()
+                    .map(AwaitedRestarts::comparable)
+                    .anyMatch(changed::contains))
+        .toList();
+  }
+
+  /** An instance can report a property in another spelling, and without its profile. */
+  private static String comparable(String property) {
+    String plain =
+        property.startsWith("%") ? property.substring(property.indexOf('.') + 1) : property;
+    return SEPARATORS.matcher(plain).replaceAll("").toLowerCase(Locale.ROOT);
+  }
+
+  private List<String> namesOf(Rollout rollout, List<Outdated> reported) {
+    Set<String> noted = rollout.run().options().restart() ? reader.outdatedBy(rollout) : Set.of();
+    if (reported.isEmpty() && noted.isEmpty() && !rollout.isRevertWithRestarts()) {
+      return List.of();
+    }
+    List<Instance> reporting = environmentOf(rollout).reporting().get();
+    List<Instance> earlier =
+        rollout.isRevertWithRestarts() ? reader.startedBefore(rollout, reporting) : List.of();
+    Found found = found(reporting, noted, earlier, reported);
+    return Stream.concat(found.eligible().stream().map(Instance::name), found.others().stream())
+        .toList();
+  }
+
+  private Environment environmentOf(Rollout rollout) {
+    String scope = rollout.scope() + rollout.draft().reached();
+    Environment environment =
+        lastRead
+            .filter(one -> one.scope().equals(scope))
+            .orElseGet(
+                () ->
+                    new Environment(
+                        scope,
+                        Suppliers.memoize(() -> reader.instances(rollout)),
+                        Suppliers.memoize(
+                            () -> states.needingRestart(reader.view(), rollout.reach()))));
+    lastRead = Optional.of(environment);
+    return environment;
+  }
+
+  private static Status with(Status status, List<String> names, Permissions permissions) {
+    if (names.isEmpty()) {
       return status;
     }
-    List<Outdated> reported =
-        states.in(reader.view(), rollout.reach()).stream().filter(one -> !one.behind()).toList();
-    Set<String> noted = reader.outdatedBy(rollout);
-    if (reported.isEmpty() && noted.isEmpty()) {
-      return status;
-    }
-    Found found = found(reader.instances(rollout), noted, reported);
-    List<String> names =
-        Stream.concat(found.eligible().stream().map(Instance::name), found.others().stream())
-            .toList();
+    Rollout rollout = status.rollout();
     boolean named =
         permissions.mayWriteLayers(rollout)
             || rollout.reach().readers().stream()
                 .map(folder -> KeyRange.prefix(RolloutKeys.INSTANCES + folder))
                 .allMatch(reports -> permissions.may(reports, AccessKind.READ));
     return status.withOutdated(Names.of(names, named ? NAMES_MAX : 0));
-  }
-
-  /**
-   * Adds them to a target's latest completed rollout in each environment.
-   *
-   * @param listed the newest first
-   */
-  List<Status> addTo(List<Status> listed, String target, Permissions permissions) {
-    Set<String> scopes = new HashSet<>();
-    List<Status> all = new ArrayList<>();
-    for (Status one : listed) {
-      Rollout rollout = one.rollout();
-      boolean latest =
-          rollout.state() == Rollout.State.COMPLETED
-              && rollout.target().equals(target)
-              && scopes.add(rollout.scope());
-      all.add(latest ? WorkMeter.part(() -> addTo(one, permissions)) : one);
-    }
-    return all;
   }
 }

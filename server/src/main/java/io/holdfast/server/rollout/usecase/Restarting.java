@@ -27,7 +27,7 @@ import java.util.Set;
 
 /**
  * Begins the restarts that give instances the stored values: after a revert, and on request. Each
- * is for the instances that run at its beginning, so it ends.
+ * is for the instances that have started before its beginning, so it ends.
  */
 record Restarting(StepRunner steps, RolloutReader reader) {
   private static final int MESSAGE_CHARS_MAX = 1_000;
@@ -90,7 +90,9 @@ record Restarting(StepRunner steps, RolloutReader reader) {
     if (reporting.isEmpty()) {
       who.notes()
           .accept(
-              "accepted, but no running instance reports that it reads " + Texts.shortened(layer));
+              "nothing was restarted: no running instance reports that it reads "
+                  + Texts.shortened(layer)
+                  + "; check the names of the application and the profile");
     }
     if (waiting.count() == 0) {
       return steps.nothing(reader, Optional.empty());
@@ -131,7 +133,7 @@ record Restarting(StepRunner steps, RolloutReader reader) {
                 one ->
                     one.run().options().exits() == Run.Exits.ANY
                         || restart.run().options().exits() != Run.Exits.ANY)
-            .filter(one -> reader.outdatedBy(one).containsAll(ids))
+            .filter(one -> reader.outdatedBy(one, able).containsAll(ids))
             .findFirst();
   }
 
@@ -160,10 +162,10 @@ record Restarting(StepRunner steps, RolloutReader reader) {
                 ended.start().signature()),
             ended.run().withoutStages());
     if (AutomaticRestarts.purposeOf(ended) == Restarts.Purpose.STORED_VALUES) {
-      Set<String> outdated = reader.outdatedBy(ended);
+      List<Instance> reporting = reader.instances(ended);
+      Set<String> outdated = reader.outdatedBy(ended, reporting);
       transaction.awaitRestart(
-          rest.draft(),
-          reader.instances(ended).stream().filter(one -> outdated.contains(one.id())).toList());
+          rest.draft(), reporting.stream().filter(one -> outdated.contains(one.id())).toList());
     }
     store(rest, transaction);
     return Optional.of(rest);
@@ -175,7 +177,7 @@ record Restarting(StepRunner steps, RolloutReader reader) {
     if (!rollout.reason().isEmpty()) {
       return steps.nothing(reader, rollout);
     }
-    String reason = "its restarts were stopped" + permissions.by() + detail;
+    String reason = AutomaticRestarts.STOPPED + permissions.by() + detail;
     Rollout stopped = rollout.ended(rollout.state(), reason, rollout.updatedMillis());
     return steps
         .withReserve()

@@ -11,11 +11,9 @@ import io.holdfast.server.member.usecase.RolloutActivity;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.Retention;
 import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.undo.Annotation;
 import java.util.Comparator;
@@ -69,10 +67,19 @@ record RolloutEntries(StepRunner steps, Supplier<OutdatedInstances> states)
   }
 
   @Override
-  public List<Entry> at(
-      StoreView store, Caller caller, ApplicationKeys application, long revision) {
+  public Entries entries(StoreView store, Caller caller) {
     RolloutReader reader = new RolloutReader(store);
     Permissions permissions = steps.permissions(caller);
+    AwaitedRestarts awaited = new AwaitedRestarts(steps, reader, states.get());
+    return (application, revision) -> at(reader, permissions, awaited, application, revision);
+  }
+
+  private List<Entry> at(
+      RolloutReader reader,
+      Permissions permissions,
+      AwaitedRestarts awaited,
+      ApplicationKeys application,
+      long revision) {
     return steps
         .index()
         .changing(reader, application)
@@ -81,7 +88,10 @@ record RolloutEntries(StepRunner steps, Supplier<OutdatedInstances> states)
         .filter(one -> isAhead(reader, one) || revisionOf(reader, one) == revision)
         .flatMap(one -> read(reader, one).stream())
         .filter(one -> revisionOf(reader, Summary.of(one)) == revision)
-        .map(one -> WorkMeter.part(() -> entry(reader, permissions, application, one.rollout())))
+        .map(
+            one ->
+                WorkMeter.part(
+                    () -> entry(reader, permissions, awaited, application, one.rollout())))
         .filter(one -> !one.layers().isEmpty())
         .toList();
   }
@@ -93,10 +103,12 @@ record RolloutEntries(StepRunner steps, Supplier<OutdatedInstances> states)
     Permissions permissions = steps.permissions(caller);
     return started(reader)
         .filter(Summary::hasEnded)
-        .collect(Collectors.groupingBy(Summary::scope, TreeMap::new, Collectors.toList()))
+        .collect(
+            Collectors.groupingBy(
+                one -> one.scope() + one.restartOnly(), TreeMap::new, Collectors.toList()))
         .values()
         .stream()
-        .filter(ended -> ended.size() >= Retention.ENDED_PER_SCOPE_MAX)
+        .filter(ended -> ended.size() >= Retention.keptLike(ended.get(0)))
         .flatMap(ended -> ended.stream().min(Comparator.comparing(Summary::updatedMillis)).stream())
         .filter(oldest -> oldest.updatedMillis() > sinceMillis && permissions.mayKnow(oldest))
         .flatMap(oldest -> read(reader, oldest).stream())
@@ -124,9 +136,7 @@ record RolloutEntries(StepRunner steps, Supplier<OutdatedInstances> states)
 
   private static long revisionOf(RolloutReader reader, Summary summary) {
     long published =
-        summary.state() == Rollout.State.COMPLETED
-            ? reader.creationOf(KeyRange.single(RolloutKeys.completed(summary.draftId())))
-            : 0;
+        summary.state() == Rollout.State.COMPLETED ? reader.publicationOf(summary.draftId()) : 0;
     return published == 0 ? summary.modRevision() : published;
   }
 
@@ -135,26 +145,12 @@ record RolloutEntries(StepRunner steps, Supplier<OutdatedInstances> states)
         .stream().filter(layer -> permissions.may(KeyRange.prefix(layer), AccessKind.READ));
   }
 
-  /** Like the list of rollouts, this counts them only for an environment's latest rollout. */
-  private int awaitingRestart(RolloutReader reader, Permissions permissions, Rollout rollout) {
-    String scope = rollout.scope();
-    boolean superseded =
-        steps
-            .index()
-            .of(reader, rollout.target())
-            .filter(
-                other -> other.state() == Rollout.State.COMPLETED && other.scope().equals(scope))
-            .anyMatch(other -> other.updatedMillis() > rollout.updatedMillis());
-    return superseded
-        ? 0
-        : new AwaitedRestarts(steps, reader, states.get())
-            .addTo(Status.of(rollout), permissions)
-            .stillRunning()
-            .count();
-  }
-
   private Entry entry(
-      RolloutReader reader, Permissions permissions, ApplicationKeys application, Rollout rollout) {
+      RolloutReader reader,
+      Permissions permissions,
+      AwaitedRestarts awaited,
+      ApplicationKeys application,
+      Rollout rollout) {
     List<String> layers = readableLayers(permissions, rollout).filter(application::isOwn).toList();
     List<String> keys =
         rollout.draft().parts() == 0
@@ -186,7 +182,7 @@ record RolloutEntries(StepRunner steps, Supplier<OutdatedInstances> states)
         keys,
         rollout.run().options().restart(),
         rollout.isRestarting(),
-        awaitingRestart(reader, permissions, rollout),
+        awaited.inList(rollout).size(),
         rollout.isRestartOnly(),
         rollout.isWide(),
         (rollout.isActive() && permissions.mayReport(rollout))

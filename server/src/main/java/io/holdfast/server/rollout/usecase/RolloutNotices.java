@@ -29,8 +29,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reports the drafts that wait for approval, get it or skip it, and the rollouts that end, from
- * their records' versions.
+ * Reports the drafts that wait for approval, get it or skip it, the rollouts that end, and the
+ * restarts that fail, from their records' versions.
  */
 record RolloutNotices(StepRunner steps) implements Notice.Source {
   /** A reason up to where it quotes an instance or a schema, whose text can contain a value. */
@@ -42,7 +42,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
 
   /** These can share a revision with a change of the state, so their subjects name them. */
   private static final Set<String> FURTHER_EVENTS =
-      Set.of(Webhook.APPROVED, Webhook.APPROVAL_SKIPPED, MADE_PERMANENT);
+      Set.of(Webhook.APPROVED, Webhook.APPROVAL_SKIPPED, MADE_PERMANENT, Webhook.RESTART_FAILED);
 
   @Override
   public void scan(
@@ -63,7 +63,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             long revision = version.get().modRevision();
             Optional<KeyValue> earlier = view.versionAt(key, revision - 1);
             Optional<Rollout> rollout = RolloutJson.rollout(version.get(), 0);
-            if (rollout.isPresent() && !rollout.get().isRestartOnly()) {
+            if (rollout.isPresent()) {
               for (String event : eventsOf(view, version.get(), rollout.get(), earlier)) {
                 offer(event, rollout.get(), revision, audience, found);
               }
@@ -77,6 +77,17 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
   private static List<String> eventsOf(
       PinnedView view, KeyValue version, Rollout rollout, Optional<KeyValue> earlier) {
     List<String> events = new ArrayList<>();
+    Optional<String> failure = AutomaticRestarts.failureOf(rollout);
+    if (failure.isPresent()
+        && !failure.equals(
+            earlier
+                .flatMap(pair -> RolloutJson.rollout(pair, 0))
+                .flatMap(AutomaticRestarts::failureOf))) {
+      events.add(Webhook.RESTART_FAILED);
+    }
+    if (rollout.isRestartOnly()) {
+      return events;
+    }
     if (!rollout.isActive() && isNew(rollout, earlier)) {
       events.add(
           switch (rollout.state()) {
@@ -184,7 +195,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
       }
     }
     // The reason can name the instances and keys of other applications.
-    String detail = isTarget && !FURTHER_EVENTS.contains(event) ? detailOf(rollout) : "";
+    String detail = isTarget ? detailOf(event, rollout) : "";
     boolean approved = event.equals(Webhook.APPROVED);
     boolean permanent = event.equals(MADE_PERMANENT);
     return Optional.of(
@@ -198,18 +209,29 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             rollout.draft().message(),
             permanent ? "its deadline was cancelled" : detail,
             // The record does not have the time of these events.
-            approved || permanent ? 0 : rollout.updatedMillis(),
+            approved || permanent || event.equals(Webhook.RESTART_FAILED)
+                ? 0
+                : rollout.updatedMillis(),
             "rollout/" + rollout.title() + "@" + rollout.draft().id(),
             approved ? rollout.draft().approver() : "",
             permanent
                 ? skipOfDeadline(rollout)
-                : rollout.skippedApproval().filter(any -> !approved)));
+                : rollout.skippedApproval().filter(any -> !approved),
+            event.equals(Webhook.COMPLETED) ? restartsOf(reader, rollout) : Notice.Restarts.NONE));
   }
 
-  private static String detailOf(Rollout rollout) {
-    return rollout.run().restartsAfterWrite() && rollout.isRestarting()
-        ? "the values are stored, and the instances get them as they are restarted"
-        : ownWords(rollout.reason());
+  private static Notice.Restarts restartsOf(RolloutReader reader, Rollout completed) {
+    if (completed.run().restartsAfterWrite() && completed.isRestarting()) {
+      return Notice.Restarts.RUNNING;
+    }
+    return reader.outdatedBy(completed).isEmpty() ? Notice.Restarts.NONE : Notice.Restarts.REQUIRED;
+  }
+
+  private static String detailOf(String event, Rollout rollout) {
+    if (event.equals(Webhook.RESTART_FAILED)) {
+      return ownWords(AutomaticRestarts.failureOf(rollout).orElseThrow());
+    }
+    return FURTHER_EVENTS.contains(event) ? "" : ownWords(rollout.reason());
   }
 
   private static String ownWords(String reason) {

@@ -423,23 +423,21 @@ public final class RolloutUseCases {
   }
 
   private CompletionStage<Response<List<Status>>> list(
-      Requester who, String target, Function<Queries, List<Status>> query) {
+      Requester who, Function<Queries, List<Status>> query) {
     return query(
-        who,
-        queries -> awaited(queries).addTo(query.apply(queries), target, queries.permissions()));
+        who, queries -> awaited(queries).addTo(query.apply(queries), queries.permissions()));
   }
 
   /** Those that reach an application: its own, and those of shared layers and wider targets. */
   public CompletionStage<Response<List<Status>>> listReaching(
       Requester who, String target, boolean review) {
-    return list(
-        who, target, queries -> queries.listReaching(RolloutKeys.parseTarget(target), review));
+    return list(who, queries -> queries.listReaching(RolloutKeys.parseTarget(target), review));
   }
 
   /** With {@code review}, also finds which need approval, and which the caller may approve. */
   public CompletionStage<Response<List<Status>>> list(
       Requester who, String target, boolean review) {
-    return list(who, target, queries -> queries.list(target, review));
+    return list(who, queries -> queries.list(target, review));
   }
 
   public CompletionStage<Response<Plan>> plan(

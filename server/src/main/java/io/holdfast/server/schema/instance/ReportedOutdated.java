@@ -1,29 +1,83 @@
 package io.holdfast.server.schema.instance;
 
+import com.google.common.collect.Sets;
 import io.holdfast.formats.layers.Reach;
+import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.OutdatedInstances;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.Viewer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Selects the outdated instances by the states that {@link InstanceTable} gives them. */
 public record ReportedOutdated(MemberContext member) implements OutdatedInstances {
-  private static final String BEHIND = "behind";
-  private static final Set<String> STATES = Set.of("restart-required", "last-good-start", BEHIND);
+  private static final Set<String> NEEDING_RESTART = Set.of("restart-required", "last-good-start");
+  private static final Set<String> OUTDATED = Sets.union(NEEDING_RESTART, Set.of("behind"));
 
   @Override
   public List<Outdated> in(StoreView view, Reach reach) {
+    return select(view, reach, reach.readers().stream(), OUTDATED);
+  }
+
+  @Override
+  public List<Outdated> needingRestart(StoreView view, Reach reach) {
+    return select(
+        view,
+        reach,
+        reach.readers().stream()
+            .filter(folder -> WorkMeter.part(() -> mayNeedRestart(view, folder))),
+        NEEDING_RESTART);
+  }
+
+  private List<Outdated> select(
+      StoreView view, Reach reach, Stream<String> folders, Set<String> states) {
     Viewer cluster = new Viewer(member.applier().auth(), Caller.CLUSTER);
-    return reach.readers().stream()
+    return folders
         .map(folder -> InstanceTable.of(view, cluster, applicationOf(folder), Optional.empty()))
         .flatMap(table -> table.instances().stream())
-        .filter(one -> STATES.contains(one.state()) && reach.includes(one.layers()))
-        .map(one -> new Outdated(one.id(), one.name(), one.state().equals(BEHIND)))
+        .filter(one -> states.contains(one.state()) && reach.includes(one.layers()))
+        .map(
+            one ->
+                new Outdated(
+                    one.id(),
+                    one.name(),
+                    Stream.concat(one.restartRequired().stream(), one.startFallback().stream())
+                        .toList()))
         .toList();
+  }
+
+  /** Reads one report at a time, because those of a large fleet need not fit in memory together. */
+  private static boolean mayNeedRestart(StoreView view, String folder) {
+    List<Key> keys = new ArrayList<>();
+    view.forEach(
+        KeyRange.prefix(ReportKey.PREFIX + folder),
+        false,
+        pair -> {
+          WorkMeter.hold(2L * pair.key().length);
+          keys.add(Key.of(pair.key()));
+        });
+    return keys.stream().anyMatch(key -> WorkMeter.part(() -> namesProperties(view, key)));
+  }
+
+  /** A report omits its empty lists. */
+  private static boolean namesProperties(StoreView view, Key report) {
+    List<String> texts = new ArrayList<>(1);
+    view.forEach(
+        KeyRange.single(report),
+        true,
+        pair -> texts.add(new String(pair.value(), StandardCharsets.ISO_8859_1)));
+    return texts.stream()
+        .anyMatch(
+            text -> text.contains("\"restartRequired\"") || text.contains("\"startFallback\""));
   }
 
   /** The empty folder stands for all applications. */

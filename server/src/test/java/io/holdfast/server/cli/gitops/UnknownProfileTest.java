@@ -127,6 +127,14 @@ class UnknownProfileTest extends GitOpsFixture {
   }
 
   @Test
+  void aRestartOfNoInstanceWarnsWithoutMentioningAWrite() {
+    withNotes(() -> admin("rollout restart --application=shop --profile=prdo --prefix=" + prefix))
+        .exits(0)
+        .says("nothing was restarted: no running instance reports that it reads " + prefix)
+        .omits("the write was");
+  }
+
+  @Test
   void aDraftWarnsAndSoDoesPublishingItToNoInstance() {
     store.put(
         "holdfast/instances/shop/2",

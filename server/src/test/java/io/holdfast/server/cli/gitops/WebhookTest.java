@@ -20,6 +20,7 @@ import io.holdfast.server.cli.admin.AdministrationCommands;
 import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.ops.MetricSource;
+import io.holdfast.server.rollout.Reports;
 import io.holdfast.server.webhook.ScriptedReceiver;
 import io.holdfast.server.webhook.ScriptedReceiver.Request;
 import io.vertx.core.json.JsonObject;
@@ -385,6 +386,34 @@ class WebhookTest extends GitOpsFixture {
     String text = next("approval-skipped").getString("text");
     assertTrue(
         text.contains("skipped by `root`: `longer`\nDetail: `its deadline was cancelled`"), text);
+  }
+
+  @Test
+  void aTeamHearsThatInstancesAreBeingRestartedAndThatThisFails() throws Exception {
+    Reports reports = new Reports(store, "mill");
+    List.of("a", "b").forEach(reports::offerExit);
+    set("mill", "completed,rolled-back").exits(0);
+    admin("draft create more --application=mill --set=a=hunter").exits(0);
+    admin("rollout start more --restart --stages=100% --start-timeout=1h").exits(0);
+    admin("rollout promote more").exits(0);
+    assertHeadline(next("completed"), "has stored its values, but instances wait for a restart.");
+    reports.await("more", false, now -> !now.findings().restarting());
+
+    admin("rollout revert more").exits(0);
+    JsonObject revert = next("completed");
+    assertHeadline(revert, "has stored its values, and instances are still being restarted.");
+    assertEquals("running", revert.getString("restarts"));
+    admin("rollout abort revert-more").exits(0);
+    assertEquals("its restarts were stopped by root", next("restart-failed").getString("detail"));
+
+    admin("rollout restart --application=mill --start-timeout=1s").exits(0);
+    JsonObject failure = next("restart-failed");
+    assertHeadline(failure, "have stopped. Instances may still run without the stored values.");
+    assertTrue(failure.getString("detail").startsWith("timed out after 1 s"), failure::encode);
+  }
+
+  private static void assertHeadline(JsonObject data, String end) {
+    assertTrue(data.getString("text").contains(end + "\n"), data::encode);
   }
 
   @Test
