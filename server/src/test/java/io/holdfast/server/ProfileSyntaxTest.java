@@ -16,13 +16,15 @@ import org.junit.jupiter.api.Test;
 class ProfileSyntaxTest {
   @Test
   void onlyProfileNamesParsesAndWritesPrefixes() throws IOException {
-    // The others encode URLs, percentages, IPv6 zones, flags and environment variables.
+    // The others encode URLs, percentages, IPv6 zones, flags, operators and environment variables.
     assertEquals(
         Set.of(
             "ProfileNames",
             "Address",
             "PercentText",
             "Stage",
+            "FlagComparison",
+            "Operator",
             "QuarkusValues",
             "RuntimeSchema",
             "EnvFile"),

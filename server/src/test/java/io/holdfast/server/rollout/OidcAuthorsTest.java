@@ -167,7 +167,11 @@ class OidcAuthorsTest {
   private static void storeWithoutSubjects(String name, String approver) throws Exception {
     Key key = RolloutKeys.record(name);
     String record = teams.as("root").get(key.toString()).orElseThrow().value().asUtf8();
-    String earlier = record.replaceAll(",\"(authorSubject|subject)\":\"\\w*\"", "");
+    // Such a member writes no deadline either.
+    String earlier =
+        record
+            .replaceAll(",\"deadline\":\\{[^}]*}}", "")
+            .replaceAll(",\"(authorSubject|subject)\":\"\\w*\"", "");
     assertNotEquals(record, earlier);
     member
         .served()
