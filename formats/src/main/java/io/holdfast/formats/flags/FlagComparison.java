@@ -71,7 +71,36 @@ public final class FlagComparison {
   }
 
   /** A member of two objects, either of which may lack it. */
-  private record Sides(Optional<Object> before, Optional<Object> after) {}
+  private record Sides(Optional<Object> before, Optional<Object> after) {
+    /** Equal values then have equal texts, and unequal ones differ only where they changed. */
+    Sides {
+      Object model = before.orElse(null);
+      after = after.map(value -> inOrderOf(model, value));
+    }
+  }
+
+  /** Puts the members of objects into the order that they have in a model, and new ones last. */
+  private static Object inOrderOf(Object model, Object json) {
+    if (model instanceof Map<?, ?> former && json instanceof Map<?, ?> members) {
+      Map<Object, Object> ordered = new LinkedHashMap<>();
+      former.forEach(
+          (name, value) -> {
+            if (members.containsKey(name)) {
+              ordered.put(name, inOrderOf(value, members.get(name)));
+            }
+          });
+      members.forEach(ordered::putIfAbsent);
+      return ordered;
+    }
+    if (model instanceof List<?> former && json instanceof List<?> elements) {
+      List<Object> ordered = new ArrayList<>(elements);
+      for (int at = 0; at < Math.min(former.size(), elements.size()); at++) {
+        ordered.set(at, inOrderOf(former.get(at), elements.get(at)));
+      }
+      return ordered;
+    }
+    return json;
+  }
 
   private static void forEachDifference(
       Map<?, ?> before, Map<?, ?> after, BiConsumer<String, Sides> visitor) {
@@ -107,9 +136,17 @@ public final class FlagComparison {
     }
     List<String> from = new ArrayList<>();
     List<String> to = new ArrayList<>();
+    Map<String, String> oldAspects = aspects(old);
+    Map<String, String> newAspects = aspects(now);
+    Optional<Object> rule = ruleWithoutWeights(old);
+    if (rule.isPresent() && rule.equals(ruleWithoutWeights(now))) {
+      // The percentage says all that has changed in the rule.
+      oldAspects.remove(FlagDocument.TARGETING);
+      newAspects.remove(FlagDocument.TARGETING);
+    }
     forEachDifference(
-        aspects(old),
-        aspects(now),
+        oldAspects,
+        newAspects,
         (field, texts) -> {
           String former = texts.before.map(Object::toString).orElse("");
           String next = texts.after.map(Object::toString).orElse("");
@@ -124,6 +161,10 @@ public final class FlagComparison {
           new FlagChange(
               name, Optional.of(String.join(", ", from)), Optional.of(String.join(", ", to))));
     }
+  }
+
+  private static Optional<Object> ruleWithoutWeights(Map<?, ?> fields) {
+    return Share.of(fields).map(share -> share.withoutWeights(fields.get(FlagDocument.TARGETING)));
   }
 
   private void addJson(String name, Sides sides, String remark) {
@@ -145,7 +186,7 @@ public final class FlagComparison {
         : FlagJson.text(flag);
   }
 
-  /** The text of each field. The percentage is apart from the rest of the rule. */
+  /** The text of each field, and the percentage if the flag has one. */
   private static Map<String, String> aspects(Map<?, ?> fields) {
     Map<String, String> aspects = new LinkedHashMap<>();
     Object state = fields.get(FlagDocument.STATE);
@@ -154,14 +195,12 @@ public final class FlagComparison {
         "ENABLED".equals(state)
             ? "enabled"
             : "DISABLED".equals(state) ? "disabled" : "state " + FlagJson.text(state));
-    Optional<Share> share = Share.of(fields);
-    share.ifPresent(one -> aspects.put(PERCENTAGE, one.percentage().toPlainString() + "%"));
+    Share.of(fields)
+        .ifPresent(one -> aspects.put(PERCENTAGE, one.percentage().toPlainString() + "%"));
     fields.forEach(
         (field, value) -> {
           if (field.equals(FlagDocument.DEFAULT_VARIANT) && value instanceof String variant) {
             aspects.put(field.toString(), variant);
-          } else if (field.equals(FlagDocument.TARGETING) && share.isPresent()) {
-            aspects.put(field.toString(), FlagJson.text(share.get().withoutWeights(value)));
           } else if (!field.equals(FlagDocument.STATE)) {
             aspects.put(field.equals(PERCENTAGE) ? "\"\"" : field.toString(), FlagJson.text(value));
           }

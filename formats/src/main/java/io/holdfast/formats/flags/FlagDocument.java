@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The valid flags of a document in flagd's format, and why the others are invalid. Immutable. */
 public final class FlagDocument {
@@ -25,6 +26,8 @@ public final class FlagDocument {
   private static final List<String> FIELDS =
       List.of(STATE, VARIANTS, DEFAULT_VARIANT, TARGETING, METADATA, "description", "flagType");
   private static final int NAMES_MAX = 20;
+  private static final int TYPO_CHARS_MAX = 2;
+  private static final int QUOTED_CHARS_MAX = 60;
   private static final long ENTRY_BYTES = 50;
 
   /**
@@ -54,9 +57,15 @@ public final class FlagDocument {
         document.readFlags(FlagJson.object(FlagJson.parse(text), "the document"));
       }
     } catch (IllegalArgumentException invalid) {
-      document.unreadable = Optional.of("invalid flag definitions: " + invalid.getMessage());
+      String hint = isYaml(text) ? "; YAML is not supported, so convert it to JSON" : "";
+      document.unreadable = Optional.of("invalid flag definitions: " + invalid.getMessage() + hint);
     }
     return document;
+  }
+
+  private static boolean isYaml(String text) {
+    String content = text.replace("\ufeff", "").strip();
+    return !content.startsWith("{") && content.lines().anyMatch(line -> line.startsWith("flags:"));
   }
 
   /** Whether a text has the words of flag definitions, which is quick to tell. */
@@ -138,15 +147,12 @@ public final class FlagDocument {
         "variants must have at least one value, and all of the same type");
     Optional<String> defaultVariant =
         Optional.ofNullable(fields.get(DEFAULT_VARIANT)).map(Object::toString);
-    defaultVariant.ifPresent(name -> checkVariant(name, variants, "defaultVariant must be"));
+    defaultVariant.ifPresent(name -> checkVariant(name, variants, "defaultVariant must be", ""));
     Optional<Rule> targeting =
         Optional.of(FlagJson.optionalObject(fields, TARGETING))
             .filter(rule -> !rule.isEmpty())
             .map(rules::parse);
-    targeting.ifPresent(
-        rule ->
-            RuleParser.literalResults(
-                rule, name -> checkVariant(name, variants, "targeting must return")));
+    targeting.ifPresent(rule -> checkResults(rule, variants));
     Map<Object, Object> metadata = new HashMap<>(sharedMetadata);
     metadata.putAll(FlagJson.optionalObject(fields, METADATA));
     WorkMeter.hold(ENTRY_BYTES * metadata.size());
@@ -158,10 +164,48 @@ public final class FlagDocument {
     return new Flag(enabled, variants, defaultVariant, targeting, metadata);
   }
 
-  private static void checkVariant(String name, Map<?, ?> variants, String rule) {
-    if (!variants.containsKey(name)) {
-      throw new IllegalArgumentException(rule + " one of " + names(variants));
+  private static void checkResults(Rule rule, Map<?, ?> variants) {
+    int number = 0;
+    for (Rule result : RuleParser.results(rule)) {
+      number++;
+      if (result instanceof Rule.Literal literal
+          && (literal.value() instanceof String || literal.value() instanceof Boolean)) {
+        String place = "; its result number " + number + " is none of them";
+        checkVariant(literal.value().toString(), variants, "targeting must return", place);
+      }
     }
+  }
+
+  /** Quotes only a misspelled name. Other text may be a variant's value, and so a secret. */
+  private static void checkVariant(String name, Map<?, ?> variants, String rule, String place) {
+    if (!variants.containsKey(name)) {
+      boolean quotable =
+          Stream.concat(variants.keySet().stream(), Stream.of(true, false))
+              .anyMatch(known -> resembles(name, known.toString()));
+      throw new IllegalArgumentException(
+          rule + " one of " + names(variants) + (quotable ? ", not " + quoted(name) : place));
+    }
+  }
+
+  /** Whether all but a few characters of a text are the start and the end of a name. */
+  private static boolean resembles(String text, String name) {
+    int shorter = Math.min(text.length(), name.length());
+    int start = 0;
+    while (start < shorter && text.regionMatches(true, start, name, start, 1)) {
+      start++;
+    }
+    int end = 0;
+    while (start + end < shorter
+        && text.regionMatches(true, text.length() - 1 - end, name, name.length() - 1 - end, 1)) {
+      end++;
+    }
+    return text.length() - start - end <= TYPO_CHARS_MAX;
+  }
+
+  /** The start of a name in quotes, for a message. */
+  static String quoted(String name) {
+    return FlagJson.text(
+        name.length() > QUOTED_CHARS_MAX ? name.substring(0, QUOTED_CHARS_MAX) + "..." : name);
   }
 
   private static void check(boolean valid, String problem) {

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** Builds the rules of one document, and replaces each {@code $ref} with its evaluator. */
 final class RuleParser {
@@ -16,6 +15,8 @@ final class RuleParser {
   private static final int NODES_MAX = 1_000_000;
 
   private static final long NODE_BYTES = 40;
+  private static final List<Operator> CHOICES =
+      List.of(Operator.IF, Operator.TERNARY, Operator.FRACTIONAL);
 
   private record Use(Object evaluator, int depth) {}
 
@@ -72,7 +73,9 @@ final class RuleParser {
   private Rule reference(Use use) {
     if (!evaluators.containsKey(use.evaluator)) {
       throw new IllegalArgumentException(
-          "a $ref must name one of the $evaluators " + FlagDocument.names(evaluators));
+          "a $ref must name one of the $evaluators "
+              + FlagDocument.names(evaluators)
+              + (use.evaluator instanceof String name ? ", not " + FlagDocument.quoted(name) : ""));
     }
     Resolved known = resolved.get(use);
     if (known != null) {
@@ -120,21 +123,26 @@ final class RuleParser {
         : rule instanceof Operation;
   }
 
-  /** Visits the variants that a rule spells out, as opposed to those that it computes. */
-  static void literalResults(Rule rule, Consumer<String> visitor) {
-    if (rule instanceof Literal literal
-        && (literal.value() instanceof String || literal.value() instanceof Boolean)) {
-      visitor.accept(literal.value().toString());
-    } else if (rule instanceof Operation operation) {
-      Operator operator = operation.operator();
-      List<Rule> arguments = operation.arguments();
-      for (int at = 0; at < arguments.size(); at++) {
-        if (operator == Operator.FRACTIONAL && arguments.get(at) instanceof Sequence pair) {
-          literalResults(pair.elements().get(0), visitor);
-        } else if ((operator == Operator.IF || operator == Operator.TERNARY)
-            && isBranch(at, arguments)) {
-          literalResults(arguments.get(at), visitor);
+  /** The parts of a rule whose value may become its result, in the order of the text. */
+  static List<Rule> results(Rule rule) {
+    List<Rule> results = new ArrayList<>();
+    addResults(rule, results);
+    return results;
+  }
+
+  private static void addResults(Rule rule, List<Rule> results) {
+    if (!(rule instanceof Operation operation) || !CHOICES.contains(operation.operator())) {
+      results.add(rule);
+      return;
+    }
+    List<Rule> arguments = operation.arguments();
+    for (int at = 0; at < arguments.size(); at++) {
+      if (operation.operator() != Operator.FRACTIONAL) {
+        if (isBranch(at, arguments)) {
+          addResults(arguments.get(at), results);
         }
+      } else if (arguments.get(at) instanceof Sequence pair) {
+        addResults(pair.elements().get(0), results);
       }
     }
   }

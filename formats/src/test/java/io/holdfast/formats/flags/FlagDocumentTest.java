@@ -47,7 +47,7 @@ class FlagDocumentTest {
     FlagDocument document = FlagDocument.read(json(SHOP.replace("'off'}}", "'of'}}")));
     assertEquals(Set.of("express"), document.flags().keySet());
     assertEquals(
-        List.of("invalid flag password-reset: defaultVariant must be one of [on, off]"),
+        List.of("invalid flag password-reset: defaultVariant must be one of [on, off], not \"of\""),
         document.problems());
   }
 
@@ -78,6 +78,60 @@ class FlagDocumentTest {
     assertTrue(changes(SHOP, SHOP.replace("10],['off',90", "1],['off',9")).startsWith("express: "));
     assertTrue(changes(SHOP, SHOP.replace(".com", ".org")).endsWith(".org']} (used by express)"));
     assertEquals(Optional.empty(), FlagComparison.of(json(SHOP), "{"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          ['on',10]       | ['onn',10]      | targeting must return one of [on, off], not 'onn'
+          'on',{          | 'OFF',{         | targeting must return one of [on, off], not 'OFF'
+          'on',{          | true,{          | targeting must return one of [on, off], not 'true'
+          ['off',90]      | ['db://a:pw@b'] | [on, off]; its result number 3 is none of them
+          'off', 't       | 'hunter', 't    | defaultVariant must be one of [on, off]
+          {'$ref':'mail'} | {'$ref':'mial'} | one of the $evaluators [staff, mail], not 'mial'
+          """)
+  void aRefusalQuotesAMisspelledNameButNoValue(String from, String to, String end) {
+    String problem = FlagDocument.read(json(SHOP.replace(from, to))).problems().get(0);
+    assertTrue(problem.endsWith(json(end)), problem);
+  }
+
+  @Test
+  void aRefusalOfYamlSaysSo() {
+    for (String start : List.of("", "\ufeff", "# Flags\r\n---\r\n", "$schema: x\n")) {
+      String problem = FlagDocument.read(start + "flags:\n  a: {}\n").problems().get(0);
+      assertTrue(problem.endsWith("YAML is not supported, so convert it to JSON"), problem);
+    }
+    assertFalse(FlagDocument.read("{\nflags: {}}").problems().get(0).contains("YAML"));
+  }
+
+  @Test
+  void aRuleIsShownWithItsWeights() {
+    String split = "[['on', 10], ['off', 90]]";
+    assertTrue(changes("", SHOP).contains(split), changes("", SHOP));
+    Row row = FlagControls.of(json(SHOP), FlagDocument.read(json(SHOP))).get(0);
+    assertTrue(row.summary().contains(json(split)), row.summary());
+    String swapped = changes(SHOP, SHOP.replace("['on',10],['off',90]", "['off',90],['on',10]"));
+    assertTrue(swapped.contains(split) && swapped.contains("[['off', 90], ['on', 10]]"), swapped);
+  }
+
+  @Test
+  void theOrderOfFieldsIsNotAChange() {
+    String sorted = SHOP.replace("'on':true,'off':false", "'off':false,'on':true");
+    assertEquals(
+        "express: 10% -> 25%", changes(SHOP, sorted.replace("10],['off',90", "25],['off',75")));
+    assertEquals(
+        "f: variants {'on': true, 'off': false} -> variants {'on': false, 'off': true}",
+        changes(
+            "{'flags':{'f':{'variants':{'on':true,'off':false}}}}",
+            "{'flags':{'f':{'variants':{'off':true,'on':false}}}}"));
+    assertEquals(
+        "(metadata): {'b': [{'y': 1, 'x': 2}], 'a': 1} -> {'b': [{'y': 1, 'x': 2}], 'a': 2}",
+        changes(
+            "{'flags':{},'metadata':{'b':[{'y':1,'x':2}],'a':1}}",
+            "{'flags':{},'metadata':{'a':2,'b':[{'x':2,'y':1}]}}"));
   }
 
   @Test
