@@ -2,6 +2,7 @@ package io.holdfast.openfeature;
 
 import dev.openfeature.sdk.EvaluationContext;
 import io.holdfast.formats.flags.Rule;
+import io.holdfast.formats.flags.SemanticVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

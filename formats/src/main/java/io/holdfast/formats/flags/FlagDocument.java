@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -98,6 +99,21 @@ public final class FlagDocument {
   /** Messages that name a flag, or a position in a document that cannot be read at all. */
   public List<String> problems() {
     return unreadable.map(List::of).orElseGet(() -> List.copyOf(invalidFlags.values()));
+  }
+
+  /** Messages that name a valid flag, and a part of its rule that cannot work. */
+  public Stream<String> warnings() {
+    return flags.entrySet().stream()
+        .flatMap(
+            flag ->
+                flag.getValue().targeting().stream()
+                    .flatMap(rule -> RuleWarnings.of(rule, flag.getValue().variants()).stream())
+                    .map(warning -> "flag " + flag.getKey() + ": " + warning));
+  }
+
+  /** The names of all flags, also the invalid ones. */
+  public Set<String> flagNames() {
+    return written().keySet().stream().map(Object::toString).collect(Collectors.toSet());
   }
 
   /** The message for each invalid flag, by its name. */

@@ -56,6 +56,10 @@ public enum Operator {
     this.symbol = symbol;
   }
 
+  String symbol() {
+    return symbol;
+  }
+
   static Optional<Operator> of(String symbol) {
     return Optional.ofNullable(BY_SYMBOL.get(symbol));
   }

@@ -98,6 +98,51 @@ class FlagDocumentTest {
     assertTrue(problem.endsWith(json(end)), problem);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'if':[{'sem_ver':[@,'=>','1.0.0']},'on']}  | its comparison is not one of
+          {'if':[{'sem_ver':[@,'>=','one']},'on']}    | a version is not of the form
+          {'if':[{'sem_ver':[@,'1.0.0']},'on']}       | it needs a version, a comparison
+          {'if':[{'ends_with':[@]},'on']}             | ends_with never matches
+          {'if':[{'starts_with':[@,['a','b']]},'on']} | starts_with never matches
+          {'if':[{'!':{'==':[@]}},'on']}              | == needs two arguments
+          {'if':[{'var':'$flagd.timestmap'},'on']}    | unknown member of $flagd
+          {'ends_with':[@,'x']}                       | use if to return one of [on, off]
+          {'and':[{'<':[@,1]},'on']}                  | use if to return one of [on, off]
+          {'if':[@,'on',{'in':[@,['a']]}]}            | use if to return one of [on, off]
+          {'or':[@,'of']}                             | a value that is not one of [on, off]
+          {'if':[@,1,0]}                              | a value that is not one of [on, off]
+          {'fractional':[['on',-10],['off',90]]}      | a negative weight
+          {'fractional':[@,['on',0],['off',0]]}       | must add up to
+          {'fractional':[['on',2e9],['off',2e9]]}     | must add up to
+          {'fractional':[['on',0],['off',@]]}         | ``
+          {'fractional':[['on'],['off',0]]}           | ``
+          {'if':[{'sem_ver':[@,'^',2]},'on',null]}    | ``
+          {'if':[{'sem_ver':['v1.2-rc.1',@,@]},'on']} | ``
+          {'if':[{'var':'$flagd.timestamp'},'on']}    | ``
+          {'or':[@,'off']}                            | ``
+          """)
+  void aRuleThatCannotWorkIsValidAndHasAWarning(String rule, String expected) {
+    String text = "{'flags':{'f':{%s,'targeting':%s}}}".formatted(SWITCH, rule);
+    FlagDocument document = FlagDocument.read(json(text.replace("@", "{'var':'v'}")));
+    assertEquals(List.of(), document.problems());
+    List<String> warnings = document.warnings().toList();
+    assertEquals(expected.isEmpty() ? 0 : 1, warnings.size(), warnings::toString);
+    assertTrue(warnings.stream().allMatch(one -> one.contains(expected)), warnings::toString);
+  }
+
+  @Test
+  void aConditionMaySelectVariantsNamedTrueAndFalse() {
+    String flag = "'state':'ENABLED','variants':{'true':1,'false':2},'targeting':{'<':[1,2]}";
+    FlagDocument document = FlagDocument.read(json("{'flags':{'f':{" + flag + "}}}"));
+    assertEquals(Set.of("f"), document.flags().keySet());
+    assertEquals(List.of(), document.warnings().toList());
+  }
+
   @Test
   void aRefusalOfYamlSaysSo() {
     for (String start : List.of("", "\ufeff", "# Flags\r\n---\r\n", "$schema: x\n")) {

@@ -56,15 +56,9 @@ public final class FlagCheck {
     return Bytes.indexOf(text, DEFINITIONS) >= 0 || Bytes.indexOf(text, PROPERTIES) >= 0;
   }
 
-  /** Whether a small write certainly needs no such check: it sets flags only to true or false. */
+  /** Whether a write certainly needs no such check. */
   static boolean acceptsQuickly(Write write) {
-    return write.puts().stream()
-        .filter(FlagCheck::mayHaveFlags)
-        .allMatch(
-            put ->
-                Bytes.indexOf(put.key().bytes(), DEFINITIONS) < 0
-                    && FlagProperties.truth(new String(put.value(), StandardCharsets.UTF_8))
-                        .isPresent());
+    return write.puts().stream().noneMatch(FlagCheck::mayHaveFlags);
   }
 
   private static boolean mayHaveFlags(Command.Put put) {
@@ -79,6 +73,7 @@ public final class FlagCheck {
       return;
     }
     Map<Octets, StoredValue> written = KeyState.EMPTY.after(write).values();
+    DefinedFlags defined = new DefinedFlags(values, written, write.deletes());
     for (Command.Put put : puts) {
       Octets key = Octets.of(put.key().bytes());
       Optional<Layer> layer = Planner.layerOf(check.cache().index(), Optional.empty(), key);
@@ -87,7 +82,7 @@ public final class FlagCheck {
             modes.computeIfAbsent(
                 layer.get().owner().target(), target -> Catalog.modeOf(check.store(), target));
         if (mode != Mode.OFF) {
-          findings(layer.get(), key, written.get(key), true)
+          findings(layer.get(), key, written.get(key), defined, true)
               .forEach(one -> results.accept(new FullCheck.Result(one, mode, Optional.empty())));
         }
       }
@@ -97,6 +92,7 @@ public final class FlagCheck {
   /** What is wrong with the flags in an application's own layers. */
   List<Finding> ofStored(ApplicationKeys place) {
     List<Finding> findings = new ArrayList<>();
+    DefinedFlags defined = new DefinedFlags(values, Map.of(), List.of());
     for (String prefix : place.ownPrefixes()) {
       values.forEach(
           KeyRange.prefix(prefix),
@@ -108,21 +104,23 @@ public final class FlagCheck {
               Optional<Layer> layer = Layer.of(key.toString(), place.root());
               WorkMeter.part(() -> stored(key))
                   .filter(any -> layer.isPresent())
-                  .ifPresent(value -> findings.addAll(findings(layer.get(), key, value, false)));
+                  .ifPresent(
+                      value -> findings.addAll(findings(layer.get(), key, value, defined, false)));
             }
           });
     }
     return findings;
   }
 
-  private List<Finding> findings(Layer layer, Octets key, StoredValue value, boolean isWrite) {
+  private List<Finding> findings(
+      Layer layer, Octets key, StoredValue value, DefinedFlags defined, boolean isWrite) {
     List<Finding> findings = new ArrayList<>();
     Limit.attempt(
             KEY_STEPS_MAX,
             () -> {
               Optional<StoredValue> before = isWrite ? stored(key) : Optional.empty();
               if (before.filter(value::sameAs).isEmpty()) {
-                new KeyCheck(layer, key.toString(), value, before).run(findings);
+                new KeyCheck(layer, key.toString(), value, before).run(defined, findings);
               }
             })
         .filter(any -> key.toString().endsWith(FlagDocument.PROPERTY))
@@ -148,7 +146,7 @@ public final class FlagCheck {
       this.before = before.map(one -> new KeyProperties(key, layer.prefix(), one));
     }
 
-    void run(List<Finding> findings) {
+    void run(DefinedFlags defined, List<Finding> findings) {
       KeyProperties properties = new KeyProperties(key, layer.prefix(), value);
       // With a JSON content type, the definitions are both a value and a document.
       boolean isOwnKey = properties.whole().name().equals(FlagDocument.PROPERTY);
@@ -159,12 +157,30 @@ public final class FlagCheck {
         }
         if (claim.name().equals(FlagDocument.PROPERTY)) {
           findings.addAll(ofDefinitions(text));
-        } else if (claim.name().startsWith(FlagProperties.PREFIX) && !isExpanded(text)) {
-          FlagValues.doubt(
-                  text, () -> Stream.concat(earlierValues(claim).stream(), otherValues(claim)))
-              .ifPresent(doubt -> findings.add(warning(claim.name(), claim.name() + doubt)));
+        } else if (claim.name().startsWith(FlagProperties.PREFIX)) {
+          findings.addAll(ofProperty(claim, defined));
         }
       }
+    }
+
+    private List<Finding> ofProperty(StoredClaim claim, DefinedFlags defined) {
+      String text = claim.property().value();
+      Optional<String> doubt =
+          isExpanded(text)
+              ? Optional.empty()
+              : FlagValues.doubt(
+                  text, () -> Stream.concat(earlierValues(claim).stream(), otherValues(claim)));
+      Optional<String> hidden =
+          defined
+              .keyThatDefines(claim.name().substring(FlagProperties.PREFIX.length()), layer)
+              .map(
+                  other ->
+                      " has no effect in OpenFeature, because "
+                          + other
+                          + " defines a flag of that name; change that definition");
+      return Stream.concat(doubt.stream(), hidden.stream())
+          .map(statement -> warning(claim.name(), claim.name() + statement))
+          .toList();
     }
 
     private boolean isExpanded(String text) {
@@ -172,9 +188,16 @@ public final class FlagCheck {
     }
 
     private List<Finding> ofDefinitions(String text) {
-      List<String> problems = FlagDocument.read(text).problems();
+      FlagDocument document = FlagDocument.read(text);
+      List<String> problems = document.problems();
       if (problems.isEmpty()) {
-        return List.of();
+        return isExpanded(text)
+            ? List.of()
+            : document
+                .warnings()
+                .limit(Finding.COUNT_MAX)
+                .map(message -> warning(FlagDocument.PROPERTY, message))
+                .toList();
       }
       if (isExpanded(text)) {
         return List.of(

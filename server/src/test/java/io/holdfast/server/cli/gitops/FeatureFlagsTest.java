@@ -9,6 +9,7 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.schema.SchemaStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,6 +123,35 @@ class FeatureFlagsTest extends GitOpsFixture {
         .exits(0)
         .omits("warning");
     draft("typed", "--set=other=1").says("other is not a known property");
+  }
+
+  @Test
+  void aRuleThatCannotWorkGetsAWarning() throws IOException {
+    String negative = flags(10).replaceFirst("10]", "-10]");
+    String warning = "flag express-checkout: fractional counts a negative weight as 0";
+    Path file = Files.writeString(work.resolve("flags.json"), negative);
+    draft("odd", "--file=" + file).exits(0).says(warning);
+    put("odd/flagd", negative);
+    publishProvider("odd");
+    admin("schema check config/odd/").exits(0).says(warning);
+  }
+
+  @Test
+  void aPropertyThatADefinitionHidesGetsAWarning() {
+    String warning = "features.password-reset has no effect in OpenFeature, because ";
+    String set = "--set=features.password-reset=false";
+    put("hidden,prod/flagd", flags(10));
+    draft("hidden", set).exits(0).says(warning + "config/hidden,prod/flagd defines");
+    draft("hidden", "--profile=dev " + set).exits(0).omits(warning);
+    put("hidden/flagd", flags(10));
+    draft("hidden", "--profile=dev " + set).exits(0).says(warning + "config/hidden/flagd defines");
+    withNotes(() -> run(new PutCommand(), "config/hidden/features/password-reset", "false", ROOT))
+        .exits(0)
+        .says(warning);
+    draft("hidden", "--set=features.other=false").exits(0).omits("has no effect");
+    draft("hidden", "--profile=prod --unset=flagd " + set).exits(0).says("hidden/flagd defines");
+    put("hidden,dev/flagd", "{\"flags\": {}}");
+    draft("hidden", "--profile=dev " + set).exits(0).omits(warning);
   }
 
   @Test

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -235,6 +236,19 @@ abstract class GitOpsFixture {
       return new Result(exit, out.toString(UTF_8), err.toString());
     } finally {
       System.setOut(original);
+    }
+  }
+
+  /** The driver's notes go to the process's standard error. */
+  static Result withNotes(Supplier<Result> command) {
+    ByteArrayOutputStream notes = new ByteArrayOutputStream();
+    PrintStream original = System.err;
+    System.setErr(new PrintStream(notes, true, UTF_8));
+    try {
+      Result result = command.get();
+      return new Result(result.exit(), result.out(), result.err() + notes.toString(UTF_8));
+    } finally {
+      System.setErr(original);
     }
   }
 

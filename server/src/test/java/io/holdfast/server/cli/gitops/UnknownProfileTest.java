@@ -7,11 +7,8 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.server.cli.PutCommand;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.net.URLEncoder;
 import java.util.List;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,19 +28,6 @@ class UnknownProfileTest extends GitOpsFixture {
     put("shop/mode", "open");
     put("shop,dev/mode", "test");
     put("shop,prod/mode", "fast");
-  }
-
-  /** The driver's notes go to the process's standard error. */
-  private static Result withNotes(Supplier<Result> command) {
-    ByteArrayOutputStream notes = new ByteArrayOutputStream();
-    PrintStream original = System.err;
-    System.setErr(new PrintStream(notes, true, UTF_8));
-    try {
-      Result result = command.get();
-      return new Result(result.exit(), result.out(), result.err() + notes.toString(UTF_8));
-    } finally {
-      System.setErr(original);
-    }
   }
 
   private Result write(String key) {

@@ -1,4 +1,4 @@
-package io.holdfast.openfeature;
+package io.holdfast.formats.flags;
 
 import java.util.Arrays;
 import java.util.Comparator;
@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A version as flagd reads it: it may begin with {@code v}, and lack the minor or patch number. */
-record SemanticVersion(long major, long minor, long patch, String prerelease) {
+public record SemanticVersion(long major, long minor, long patch, String prerelease) {
   private static final Pattern FORM =
       Pattern.compile(
           "[vV]?(\\d{1,18})(?:\\.(\\d{1,18}))?(?:\\.(\\d{1,18}))?(?:-([\\p{Alnum}.-]+))?(?:\\+[\\p{Alnum}.-]+)?");
@@ -30,8 +30,16 @@ record SemanticVersion(long major, long minor, long patch, String prerelease) {
               (left, right) -> Arrays.compare(left, right, IDENTIFIERS));
 
   /** Returns empty if a version or the operator is invalid. */
-  static Optional<Boolean> compare(String left, String operator, String right) {
+  public static Optional<Boolean> compare(String left, String operator, String right) {
     return parse(left).flatMap(one -> parse(right).flatMap(other -> one.is(operator, other)));
+  }
+
+  static boolean isVersion(String text) {
+    return parse(text).isPresent();
+  }
+
+  static boolean isOperator(String text) {
+    return compare("1", text, "1").isPresent();
   }
 
   private Optional<Boolean> is(String operator, SemanticVersion other) {

@@ -1,0 +1,94 @@
+package io.holdfast.server.schema;
+
+import io.holdfast.formats.flags.FlagDocument;
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.mvcc.KeyRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** The flags that the {@code flagd} keys define after a write. Each is parsed once. Used once. */
+final class DefinedFlags {
+  private final StoreView store;
+  private final Map<Octets, StoredValue> written;
+  private final List<KeyRange> deleted;
+
+  /** By key; empty if it does not exist. */
+  private final Map<String, Optional<Set<String>>> names = new HashMap<>();
+
+  private final Map<Layer, List<String>> keys = new HashMap<>();
+
+  DefinedFlags(StoreView store, Map<Octets, StoredValue> written, List<KeyRange> deleted) {
+    this.store = store;
+    this.written = written;
+    this.deleted = deleted;
+  }
+
+  /** A key that defines the flag for some of the instances that read a layer. */
+  Optional<String> keyThatDefines(String flag, Layer layer) {
+    List<String> candidates = keys.computeIfAbsent(layer, this::keysInEffect);
+    WorkMeter.spend(candidates.size());
+    return candidates.stream()
+        .filter(key -> namesIn(key).orElse(Set.of()).contains(flag))
+        .findFirst();
+  }
+
+  /** The strongest key under the layer's profile. A base layer is read under every profile. */
+  private List<String> keysInEffect(Layer layer) {
+    List<String> found = new ArrayList<>();
+    layer.owner().layers(layer.profile().stream().toList()).stream()
+        .map(prefix -> prefix + FlagDocument.PROPERTY)
+        .filter(key -> namesIn(key).isPresent())
+        .findFirst()
+        .ifPresent(found::add);
+    if (layer.profile().isEmpty()) {
+      found.addAll(keysOfProfiles(layer.owner()));
+    }
+    return found;
+  }
+
+  private Set<String> keysOfProfiles(ApplicationKeys place) {
+    Set<String> found = new TreeSet<>();
+    Consumer<Octets> collector =
+        name -> {
+          WorkMeter.spend(name.length());
+          String key = name.toString();
+          place
+              .profileOf(key)
+              .filter(profile -> key.equals(place.layer(profile) + FlagDocument.PROPERTY))
+              .ifPresent(profile -> found.add(key));
+        };
+    written.keySet().forEach(collector);
+    store.forEach(
+        KeyRange.prefix(place.profilesPrefix()),
+        false,
+        pair -> collector.accept(Octets.of(pair.key())));
+    return found;
+  }
+
+  private Optional<Set<String>> namesIn(String key) {
+    return names.computeIfAbsent(
+        key,
+        first ->
+            valueOf(Octets.utf8(key))
+                .map(value -> FlagDocument.read(value.plainText().orElse("")).flagNames()));
+  }
+
+  private Optional<StoredValue> valueOf(Octets key) {
+    byte[] bytes = key.toByteArray();
+    WorkMeter.spend(deleted.size());
+    return written.containsKey(key) || deleted.stream().anyMatch(range -> range.contains(bytes))
+        ? Optional.ofNullable(written.get(key))
+        : Optional.ofNullable(KeyState.read(store, key).values().get(key));
+  }
+}
