@@ -44,6 +44,7 @@ public final class RolloutFeature implements GrpcFeature {
     RolloutUseCases rollouts = new RolloutUseCases(context, approvals);
     context.addCheck(WritePhase.APPROVAL, approvals);
     context.addCheck(WritePhase.APPROVAL, (write, next) -> next.proceed(urgentIfReport(write)));
+    context.addCheck(WritePhase.VALIDATION, rollouts.newDeadlineGuard());
     context.addCheck(WritePhase.APPROVED_EFFECTS, rollouts.guard());
     context.useCases().hiddenValues().hide(KeyRange.prefix(RolloutKeys.DATA));
     // A record has the size of its values, and the reason of a rollback.

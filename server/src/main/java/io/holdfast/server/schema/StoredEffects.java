@@ -84,4 +84,9 @@ record StoredEffects(MemberContext member, SchemaCache cache) implements EffectM
   public Difference difference(State before, State after, List<String> profiles) {
     return DifferenceDigest.of(before, after, profiles);
   }
+
+  @Override
+  public List<NewValue> newValues(State before, State after, List<String> profiles) {
+    return DifferenceDigest.newValues(before, after, profiles);
+  }
 }

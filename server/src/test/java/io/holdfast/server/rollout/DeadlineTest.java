@@ -45,6 +45,7 @@ import picocli.CommandLine;
 @Timeout(120)
 class DeadlineTest {
   private static final Duration HOUR = Duration.ofHours(1);
+  private static final String UNSEEN = "a value that no approver has seen";
   private static final AtomicLong AHEAD_MILLIS = new AtomicLong();
   private static final AtomicInteger APPLICATIONS = new AtomicInteger();
 
@@ -224,11 +225,115 @@ class DeadlineTest {
     assertRefused("approval required", () -> editor.delete(base + "limit"));
     assertRefused("approval required", () -> editor.put(base + "more.yaml", "limit: 9999"));
     editor.put(base + "kept", "prod has its own");
-    ann.create(Teams.draft("base-" + name, base + "limit", "60"));
-    assertTrue(
-        bob.plan("base-" + name, Options.DEFAULT).notes().toString().contains("that it hides"));
+    assertRefused(UNSEEN, () -> ann.create(Teams.draft("base-" + name, base + "limit", "60")));
     afterAnHour("restored");
     assertEquals("50", valueOf(base + "limit"));
+  }
+
+  private void publishOther(String title, KeyChange change, boolean temporary) {
+    Draft draft = new Draft(title + name, base, "", List.of(change), true);
+    if ((temporary ? ann.createTemporary(draft, HOUR) : ann.create(draft))
+        .draft()
+        .needsApproval()) {
+      bob.approve(title + name, "");
+    }
+    ann.start(title + name, Plan.AT_ONCE);
+  }
+
+  @Test
+  void aDraftCannotExposeAValueThatADeadlineRestores() throws Exception {
+    root.put(base + "refund", "999999");
+    root.put(prod + "refund", "100");
+    teams.protect(prod);
+    String late = "late-" + name;
+    ann.create(new Draft(late, base, "", List.of(KeyChange.delete(prod + "refund")), true));
+    publish(KeyChange.put(base + "refund", "50"));
+
+    assertRefused(UNSEEN, () -> publishOther("now-", KeyChange.delete(prod + "refund"), false));
+    assertRefused(UNSEEN, () -> publishOther("brief-", KeyChange.delete(prod + "refund"), true));
+    bob.approve(late, "");
+    assertRefused("deadline of " + name + ", refund", () -> ann.start(late, Plan.AT_ONCE));
+    afterAnHour("restored");
+    assertEquals("100", valueOf(prod + "refund"));
+  }
+
+  @Test
+  void aStagedRolloutIsCheckedAgainWhenItWritesItsKeys() {
+    root.put(base + "limit", "50");
+    new Reports(root, name).announce("a1");
+    String staged = "base-" + name;
+    ann.create(Teams.draft(staged, base + "limit", "999999"));
+    ann.start(staged, Teams.WAITING);
+    publish(KeyChange.put(prod + "limit", "1"));
+    teams.protect(prod);
+
+    Rollouts onCall = Administration.of(teams.inEmergency()).rollouts();
+    assertRefused(UNSEEN, () -> onCall.promote(staged));
+    assertEquals("50", valueOf(base + "limit"));
+  }
+
+  @Test
+  void aSharedValueThatADeadlineExposesIsFixedUntilThen() throws Exception {
+    String shared = "config/application/" + name;
+    root.put(shared, "50");
+    root.put(prod + "url", "${" + name + "-host}");
+    teams.protect(prod);
+    publish(KeyChange.put(prod + name, "1"), KeyChange.put(prod + "url", "fixed"));
+    Connection editor = teams.as("ann");
+
+    assertRefused(UNSEEN, () -> editor.put(shared, "999999"));
+    assertRefused(UNSEEN, () -> editor.delete(shared));
+    assertRefused(UNSEEN, () -> editor.put(shared + "-host", "elsewhere"));
+    editor.put(shared, "50");
+    editor.put(shared + "-unrelated", "1");
+    afterAnHour("restored");
+    editor.put(shared, "60");
+  }
+
+  @Test
+  void anyOtherDeadlineMayBeCancelledOrComeFirst() {
+    String shared = "config/application/" + name;
+    root.put(shared, "1");
+    teams.protect(prod);
+    publishOther("base-", KeyChange.put(base + name, "2"), true);
+    publish(KeyChange.put(prod + name, "3"));
+
+    assertRefused(UNSEEN, () -> teams.as("ann").put(shared, "999999"));
+    assertRefused(UNSEEN, () -> publishOther("b-", KeyChange.put(base + name, "999999"), false));
+    ann.cancelDeadline(name);
+    bob.cancelDeadline(name);
+    teams.as("ann").put(shared, "hidden by prod");
+  }
+
+  @Test
+  void otherChangesAreNeitherRefusedNorToldOfADeadline() throws Exception {
+    root.put(prod + "app.yaml", "x: 1\ny: 1\n");
+    teams.protect(prod);
+    publish(KeyChange.put(prod + "app.yaml", "x: 2\ny: 1\n"), KeyChange.put(prod + "z", "2"));
+    ann.create(Teams.draft("other-" + name, base + "other", "1"));
+    assertEquals(List.of(), notesOnDeadlines("other-" + name));
+
+    publishOther("y-", KeyChange.put(prod + "app.yaml", "x: 2\ny: 3\n"), false);
+    publishOther("z-", KeyChange.put(prod + "z", "3"), false);
+    teams.as("ann").put("config/" + name + ",dev/x", "4");
+    afterAnHour("restored");
+    assertEquals("x: 1\ny: 3\n", valueOf(prod + "app.yaml"));
+  }
+
+  private static List<String> notesOnDeadlines(String draft) {
+    return bob.plan(draft, Options.DEFAULT).notes().stream()
+        .filter(note -> note.contains("temporary") || note.contains("deadline"))
+        .toList();
+  }
+
+  @Test
+  void aProtectedProfileHasFiveTemporaryChangesAtMost() {
+    teams.protect(prod);
+    for (int number = 0; number < 5; number++) {
+      publishOther("n" + number, KeyChange.put(prod + number, "1"), true);
+    }
+    assertRefused("5 temporary changes", () -> publish(KeyChange.put(prod + "more", "1")));
+    publishOther("lasting-", KeyChange.put(prod + "more", "1"), false);
   }
 
   @Test

@@ -36,6 +36,13 @@ public interface EffectModel {
    */
   record Difference(String digest, Set<String> expiring) {}
 
+  /**
+   * A value that a property gets, or its absence.
+   *
+   * @param digest of the profiles, the dialect and the value, both as written and as expanded
+   */
+  record NewValue(String name, String digest) {}
+
   /** Empty if the work has exceeded a limit of size or time. */
   <T> Optional<T> withinLimits(Supplier<T> work);
 
@@ -57,4 +64,7 @@ public interface EffectModel {
   Set<ApplicationKeys> applications(StoreView view, String root);
 
   Difference difference(State before, State after, List<String> profiles);
+
+  /** Returns the later values of the properties that differ between two states. */
+  List<NewValue> newValues(State before, State after, List<String> profiles);
 }

@@ -60,9 +60,6 @@ public final class DraftEffect {
    */
   public record Verdict(boolean same, Set<KeyRange> layers) {}
 
-  /** The lists of profiles to examine, and the states of their layers. */
-  private record Reading(Set<List<String>> lists, Set<KeyRange> layers, List<State> states) {}
-
   private final EffectModel model;
   private final StoreView view;
   private final Map<Octets, Optional<StoredValue>> changes;
@@ -104,10 +101,10 @@ public final class DraftEffect {
   }
 
   private List<Digest> digests(ProtectedProfiles one) {
-    Reading reading = read(one, Set.of(), Optional.empty());
-    return reading.lists.stream()
+    ProfileReading reading = read(one, Set.of(), Optional.empty());
+    return reading.lists().stream()
         .sorted(Comparator.comparing(List::toString))
-        .map(list -> new Digest(one.place().target(), list, digest(reading.states.get(0), list)))
+        .map(list -> new Digest(one.place().target(), list, digest(reading.states().get(0), list)))
         .toList();
   }
 
@@ -152,23 +149,23 @@ public final class DraftEffect {
     if (!interference.concerns(place.prefixes().stream().map(KeyRange::prefix).toList())) {
       return true;
     }
-    Reading reading = read(one, recorded.keySet(), interference.write());
-    if (!interference.concerns(reading.layers)) {
+    ProfileReading reading = read(one, recorded.keySet(), interference.write());
+    if (!interference.concerns(reading.layers())) {
       return true;
     }
-    layers.addAll(reading.layers);
+    layers.addAll(reading.layers());
     List<List<Change>> overlays = interference.overlays().apply(place);
     Map<List<String>, String> former = new HashMap<>(recorded);
-    if (!former.keySet().containsAll(reading.lists)) {
-      State then = model.read(past, place, reading.layers, Optional.empty()).get(0);
-      reading.lists.forEach(list -> former.computeIfAbsent(list, absent -> digest(then, list)));
+    if (!former.keySet().containsAll(reading.lists())) {
+      State then = model.read(past, place, reading.layers(), Optional.empty()).get(0);
+      reading.lists().forEach(list -> former.computeIfAbsent(list, absent -> digest(then, list)));
     }
-    for (List<String> list : reading.lists) {
+    for (List<String> list : reading.lists()) {
       Set<List<Change>> reaching = reaching(overlays, place, list);
       if (reaching.size() > OVERLAYS_MAX) {
         return false;
       }
-      for (State state : reading.states) {
+      for (State state : reading.states()) {
         for (Set<List<Change>> some : Sets.powerSet(reaching)) {
           String digest = WorkMeter.part(() -> digest(overlaid(state, some), list));
           // The approver has not seen a new application or profile, but no effect there is safe.
@@ -221,35 +218,17 @@ public final class DraftEffect {
   }
 
   private List<String> expiring(ProtectedProfiles one) {
-    Reading reading = read(one, Set.of(), Optional.empty());
-    State stored = reading.states.get(0);
-    return reading.lists.stream()
+    ProfileReading reading = read(one, Set.of(), Optional.empty());
+    State stored = reading.states().get(0);
+    return reading.lists().stream()
         .filter(list -> !stored.leased().isEmpty())
         .flatMap(list -> difference(stored, list).expiring().stream())
         .toList();
   }
 
-  /** Reads no layer that only other profiles use. A key can name a profile with further layers. */
-  private Reading read(ProtectedProfiles one, Set<List<String>> known, Optional<Operation> write) {
-    Set<List<String>> lists = new HashSet<>(known);
-    lists.addAll(one.ownLists());
-    lists.addAll(model.profilesInUse(view, one.place()));
-    lists.removeIf(list -> !one.includes(list));
-    while (true) {
-      Set<KeyRange> layers = one.layersOf(lists.stream());
-      List<State> states = model.read(view, one.place(), layers, write);
-      for (State state : states) {
-        Sets.union(
-                state.keys().profiles(key -> true),
-                state.with(changes).keys().profiles(changes::containsKey))
-            .stream()
-            .filter(one::includes)
-            .forEach(lists::add);
-      }
-      if (layers.equals(one.layersOf(lists.stream()))) {
-        return new Reading(lists, layers, states);
-      }
-    }
+  private ProfileReading read(
+      ProtectedProfiles one, Set<List<String>> known, Optional<Operation> write) {
+    return ProfileReading.of(model, view, one, known, write, changes);
   }
 
   private Verdict compareLayers(RecordedEffect recorded, StoreView past, Interference other) {

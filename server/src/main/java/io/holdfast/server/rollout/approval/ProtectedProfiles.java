@@ -50,6 +50,25 @@ record ProtectedProfiles(ApplicationKeys place, Set<String> profiles) {
     return found.stream().sorted(Comparator.comparing(one -> one.place.target())).toList();
   }
 
+  /** Those that read a layer of some changes, whether or not a rule covers the changes. */
+  static List<ProtectedProfiles> reading(
+      ApplicationKeys target,
+      List<Change> changes,
+      ApprovalRules all,
+      Function<String, Set<ApplicationKeys>> applicationsUnder) {
+    Set<ApplicationKeys> readers = new LinkedHashSet<>();
+    for (ApplicationKeys place : placesOf(target.withoutProfile(), changes, List.of())) {
+      readers.add(place);
+      if (place.isShared()) {
+        readers.addAll(all.applicationsUnder(place.root()));
+        if (all.concerning(place).stream().anyMatch(rule -> isAbove(rule, place))) {
+          readers.addAll(applicationsUnder.apply(place.root()));
+        }
+      }
+    }
+    return readers.stream().flatMap(one -> under(all.concerning(one), one).stream()).toList();
+  }
+
   /** A draft can name a folder above or below an application as its target. */
   private static Set<ApplicationKeys> placesOf(
       ApplicationKeys target, List<Change> changes, List<ApprovalRule> covering) {

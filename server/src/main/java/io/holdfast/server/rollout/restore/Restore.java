@@ -41,12 +41,15 @@ public record Restore(Map<Key, KeyRestore> keys) {
       String path = key.toString().substring(done.layerOf(key.toString()).length());
       KeyRestore one =
           WorkMeter.part(
-              () ->
-                  KeyRestore.of(
-                      path,
-                      change,
-                      assumed.getOrDefault(key, reader.held(key).value()),
-                      versionsSince(reader, history, change, published)));
+              () -> {
+                Optional<Value> held = reader.held(key).value();
+                List<Optional<Octets>> since =
+                    new ArrayList<>(versionsSince(reader, history, change, published));
+                if (assumed.containsKey(key)) {
+                  since.add(held.map(Value::bytes));
+                }
+                return KeyRestore.of(path, change, assumed.getOrDefault(key, held), since);
+              });
       WorkMeter.hold(one.write().map(Change::sizeBytes).orElse(0L));
       keys.put(key, one);
     }

@@ -75,6 +75,7 @@ record Controls(StepRunner steps) {
     Command.Txn checked = writing.build();
     Approval approval = steps.approval(reader, changes);
     Verdict verdict = verdictOn(who, draft, approval, stages);
+    new TemporaryChanges(steps, reader).requireRoom(draft, approval);
     boolean emergency = !verdict.same();
     if (emergency) {
       permissions = withoutApproval(who, draft, approval);

@@ -213,8 +213,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
       return new DraftPlan(plan, Optional.empty());
     }
     Approval approval = approvalOf(reader.changes(rollout.draft()));
-    List<String> notes =
-        new ArrayList<>(new TemporaryChanges(steps, reader).notesOn(rollout, permissions));
+    List<String> notes = new ArrayList<>(TemporaryChanges.notesOn(rollout));
     Set<String> expiring = approval.effects().effectFor(permissions, rollout, approval).expiring();
     if (!expiring.isEmpty()) {
       notes.add(

@@ -51,6 +51,9 @@ final class RecordIndex implements AppliedListener {
   /** Stays 0 for a store that has never had a draft. */
   private final AtomicLong changes = new AtomicLong();
 
+  /** The summaries include this many {@link #changes}. */
+  private volatile long readChanges;
+
   /** The changes up to this revision are noted. */
   private volatile long notedRevision;
 
@@ -81,6 +84,11 @@ final class RecordIndex implements AppliedListener {
   /** The result may be behind the store. */
   Collection<Summary> lastKnownWithDeadline() {
     return deadlines.values();
+  }
+
+  /** Reads nothing, so it is also true while a changed record has not been read. */
+  boolean mayHaveDeadlines() {
+    return readChanges != changes.get() || !deadlines.isEmpty();
   }
 
   List<Summary> withDeadline(RolloutReader reader) {
@@ -141,6 +149,7 @@ final class RecordIndex implements AppliedListener {
     if (wanted <= revision) {
       return revision;
     }
+    long noted = changes.get();
     // A revision can be read before the listeners have run.
     boolean unnoted = notedRevision < wanted;
     try {
@@ -155,6 +164,7 @@ final class RecordIndex implements AppliedListener {
       anyChanged.set(true);
       throw failure;
     }
+    readChanges = noted;
     revision = wanted;
     return wanted;
   }

@@ -213,6 +213,11 @@ public final class RolloutUseCases {
     return guard;
   }
 
+  /** Returns the check that keeps unapproved values from taking effect at a deadline. */
+  public WriteCheck newDeadlineGuard() {
+    return new DeadlineGuard(steps);
+  }
+
   public DeadlineTimer deadlines() {
     return deadlines;
   }

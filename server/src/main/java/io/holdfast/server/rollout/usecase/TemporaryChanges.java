@@ -2,11 +2,13 @@ package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.apply.Feature;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.member.usecase.EffectModel.State;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.Deadline;
@@ -14,21 +16,25 @@ import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Value;
+import io.holdfast.server.rollout.approval.DeadlineEffect.Pending;
 import io.holdfast.server.rollout.restore.KeyRestore;
 import io.holdfast.server.rollout.restore.Restore;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tells drafts, plans and approval rules about the changes whose deadlines are pending. */
 record TemporaryChanges(StepRunner steps, RolloutReader reader) {
-  private static final int NOTES_MAX = 3;
+  private static final int PROTECTED_MAX = 5;
 
   /** Those that can have keys in the own layers of an application. */
   private static Stream<Rollout> pending(
@@ -106,28 +112,66 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   }
 
   /** Returns notes for a draft's plan, which the clients of earlier releases show too. */
-  List<String> notesOn(Rollout draft, Permissions viewer) {
-    List<String> notes = new ArrayList<>();
+  static List<String> notesOn(Rollout draft) {
     Deadline own = draft.draft().deadline();
-    if (own.exists()) {
-      notes.add(
-          "this change is temporary: "
-              + own.describeDuration()
-              + " after its publication, the previous values are restored without another approval");
+    return own.exists()
+        ? List.of(
+            "this change is temporary: "
+                + own.describeDuration()
+                + " after its publication, the previous values are restored without another approval")
+        : List.of();
+  }
+
+  /** Each write of a protected profile's layers is checked with every combination of them. */
+  void requireRoom(Rollout draft, Approval approval) {
+    if (draft.draft().deadline().exists()
+        && !approval.rules().isEmpty()
+        && reaching(draft.place())
+                .filter(one -> one.meets(draft.draft().layers()) && restoreOf(one).isNeeded())
+                .count()
+            >= PROTECTED_MAX) {
+      throw new StoreException(
+          EtcdError.ROLLOUT_STATE,
+          "a protected profile can have up to "
+              + PROTECTED_MAX
+              + " temporary changes at a time; wait for a deadline, or revert one of them");
     }
-    reaching(draft.place())
-        .filter(viewer::maySee)
-        .filter(one -> one.meets(draft.draft().layers()) && restoreOf(one).isNeeded())
-        .limit(NOTES_MAX)
-        .forEach(
-            one ->
-                notes.add(
-                    "the temporary change "
-                        + one.title()
-                        + " ends at "
-                        + one.draft().deadline().describeDue()
-                        + "; a value that it hides takes effect then"));
-    return notes;
+  }
+
+  /** The application of a target, which can be the layer of a profile or a folder in a layer. */
+  static ApplicationKeys ownerOf(String target) {
+    return Layer.of(target)
+        .map(Layer::owner)
+        .orElseGet(() -> ApplicationKeys.of(target).withoutProfile());
+  }
+
+  /** Returns those that still have values to restore. */
+  List<Pending> pendingAmong(List<Summary> records) {
+    return records.stream()
+        .flatMap(one -> reader.find(one.name()).stream())
+        .map(Stored::rollout)
+        .filter(one -> one.draft().deadline().isPending() && restoreOf(one).isNeeded())
+        .map(this::pendingOf)
+        .toList();
+  }
+
+  private Pending pendingOf(Rollout done) {
+    List<Change> changes = reader.changes(done.draft());
+    return new Pending(done, changes, state -> afterDeadline(done, changes, state));
+  }
+
+  /** The state lacks the keys of other profiles, which have no effect on the result. */
+  private State afterDeadline(Rollout done, List<Change> changes, State state) {
+    Map<Key, Optional<Value>> assumed = new HashMap<>();
+    for (Change change : changes) {
+      Optional<Value> value =
+          Optional.ofNullable(state.keys().values().get(Octets.of(change.key().bytes())))
+              .map(one -> new Value(one.value(), Octets.utf8(one.contentType().orElse(""))));
+      assumed.put(change.key(), value);
+    }
+    return state.with(
+        writesOf(
+            done, Restore.assuming(reader, steps.member().store(), done, assumed), key -> true));
   }
 
   /** Returns the restores that an application still awaits, as far as a user may read them. */
@@ -154,7 +198,7 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
                 shown.dueMillis(),
                 shown.state() == Deadline.State.FAILING,
                 shown.detail(),
-                writesOf(one, restore, viewer)));
+                writesOf(one, restore, viewer::mayRead)));
       }
     }
     return found;
@@ -162,11 +206,11 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
 
   /** Of two documents the later one wins, so the writes have the revision of the publication. */
   private Map<Octets, Optional<StoredValue>> writesOf(
-      Rollout done, Restore restore, Permissions viewer) {
+      Rollout done, Restore restore, Predicate<Key> included) {
     long published = reader.modRevision(RolloutKeys.completed(done.draft().id()));
     Map<Octets, Optional<StoredValue>> writes =
         Change.asWrites(
-            restore.changes().stream().filter(one -> viewer.mayRead(one.key())).toList());
+            restore.changes().stream().filter(one -> included.test(one.key())).toList());
     writes.replaceAll((key, value) -> value.map(one -> one.at(published)));
     return writes;
   }

@@ -8,6 +8,7 @@ import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.usecase.EffectModel.Difference;
+import io.holdfast.server.member.usecase.EffectModel.NewValue;
 import io.holdfast.server.member.usecase.EffectModel.State;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,6 +50,27 @@ public final class DifferenceDigest {
     }
     String hash = digest.hasher.hash().toString().substring(0, DIGEST_CHARS);
     return new Difference(digest.differences == 0 ? "" : hash, digest.expiring);
+  }
+
+  /** Returns a digest of the later value for each property that differs. These are not stored. */
+  public static List<NewValue> newValues(State before, State after, List<String> profiles) {
+    List<NewValue> values = new ArrayList<>();
+    for (Dialect dialect : Dialect.values()) {
+      Side from = Side.of(before, dialect, profiles);
+      Side to = Side.of(after, dialect, profiles);
+      SortedSet<String> names = new TreeSet<>(from.config.names());
+      names.addAll(to.config.names());
+      for (String name : names) {
+        Optional<Value> value = to.valueOf(name);
+        if (!value.equals(from.valueOf(name))) {
+          DifferenceDigest digest = new DifferenceDigest();
+          digest.add(dialect + " " + profiles);
+          digest.add(value);
+          values.add(new NewValue(name, digest.hasher.hash().toString()));
+        }
+      }
+    }
+    return values;
   }
 
   /** Returns how many properties differ. */

@@ -1,0 +1,146 @@
+package io.holdfast.server.rollout.approval;
+
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.usecase.EffectModel;
+import io.holdfast.server.member.usecase.EffectModel.NewValue;
+import io.holdfast.server.member.usecase.EffectModel.State;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.Change;
+import io.holdfast.server.rollout.Rollout;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * Decides whether a write gives a protected profile a new value at a pending deadline. After the
+ * write, deadlines may lead only to values that the profile has then, or had or could get before.
+ * Each combination of them counts, because any can be cancelled, delayed or reverted early. Use it
+ * inside {@link EffectModel#withinLimits}. Not thread-safe.
+ */
+public final class DeadlineEffect {
+  /** With more temporary changes in one application, their combinations are not tried. */
+  private static final int PENDING_MAX = 8;
+
+  /**
+   * A temporary change that is not undone yet.
+   *
+   * @param restore returns the state after its deadline
+   */
+  public record Pending(Rollout rollout, List<Change> changes, UnaryOperator<State> restore) {}
+
+  /**
+   * Why a write must be refused.
+   *
+   * @param property empty if there are too many deadlines to tell
+   */
+  public record Unseen(Rollout rollout, ApplicationKeys application, Optional<String> property) {}
+
+  private final EffectModel model;
+  private final StoreView view;
+  private final Set<KeyRange> layers = new HashSet<>();
+
+  public DeadlineEffect(EffectModel model, StoreView view) {
+    this.model = model;
+    this.view = view;
+  }
+
+  /** The result stays the same while these keys do. */
+  public Set<KeyRange> layers() {
+    return layers;
+  }
+
+  /** Takes a write without comparisons. */
+  public Optional<Unseen> of(Command.Txn write, List<Pending> pending, ApprovalRules rules) {
+    Set<ProtectedProfiles> reached = new LinkedHashSet<>();
+    for (Pending one : pending) {
+      reached.addAll(
+          ProtectedProfiles.reading(
+              one.rollout.place(), one.changes, rules, root -> model.applications(view, root)));
+    }
+    return reached.stream()
+        .filter(
+            one -> writes(write, one.place().prefixes().stream().map(KeyRange::prefix).toList()))
+        .map(one -> WorkMeter.part(() -> in(one, write, pending)))
+        .flatMap(Optional::stream)
+        .findFirst();
+  }
+
+  private static boolean writes(Operation write, List<KeyRange> ranges) {
+    return WrittenKeys.of(write).anyMatch(keys -> ranges.stream().anyMatch(keys::overlaps));
+  }
+
+  private Optional<Unseen> in(ProtectedProfiles profiles, Operation write, List<Pending> all) {
+    ApplicationKeys place = profiles.place();
+    Map<Octets, Optional<StoredValue>> previous =
+        Change.asWrites(
+            all.stream()
+                .flatMap(one -> one.changes.stream())
+                .filter(one -> place.layerOf(one.key().toString()).isPresent())
+                .map(Change::inverse)
+                .toList());
+    ProfileReading reading =
+        ProfileReading.of(model, view, profiles, Set.of(), Optional.of(write), previous);
+    List<Pending> pending = all.stream().filter(one -> changesAny(one, reading.layers())).toList();
+    if (pending.isEmpty() || !writes(write, List.copyOf(reading.layers()))) {
+      return Optional.empty();
+    }
+    layers.addAll(reading.layers());
+    if (pending.size() > PENDING_MAX) {
+      return Optional.of(new Unseen(pending.get(0).rollout, place, Optional.empty()));
+    }
+    State stored = model.read(view, place, reading.layers(), Optional.empty()).get(0);
+    List<Unseen> found = new ArrayList<>();
+    for (State written : reading.states()) {
+      Set<NewValue> known = newValues(written, stored, reading);
+      forEachCombination(
+          stored, pending, (last, then) -> known.addAll(newValues(written, then, reading)));
+      forEachCombination(
+          written,
+          pending,
+          (last, then) ->
+              newValues(written, then, reading).stream()
+                  .filter(value -> !known.contains(value))
+                  .findFirst()
+                  .map(value -> new Unseen(last.rollout, place, Optional.of(value.name())))
+                  .ifPresent(found::add));
+    }
+    return found.stream().findFirst();
+  }
+
+  private static boolean changesAny(Pending pending, Set<KeyRange> layers) {
+    return pending.changes.stream()
+        .anyMatch(one -> layers.stream().anyMatch(layer -> layer.contains(one.key().bytes())));
+  }
+
+  /** Visits the state after each combination of deadlines, with the one that came last. */
+  private static void forEachCombination(
+      State state, List<Pending> pending, BiConsumer<Pending, State> visitor) {
+    for (int index = 0; index < pending.size(); index++) {
+      State restored = pending.get(index).restore.apply(state);
+      if (!restored.keys().values().equals(state.keys().values())) {
+        visitor.accept(pending.get(index), restored);
+        forEachCombination(restored, pending.subList(index + 1, pending.size()), visitor);
+      }
+    }
+  }
+
+  private Set<NewValue> newValues(State from, State to, ProfileReading reading) {
+    Set<NewValue> values = new LinkedHashSet<>();
+    reading
+        .lists()
+        .forEach(list -> values.addAll(WorkMeter.part(() -> model.newValues(from, to, list))));
+    return values;
+  }
+}

@@ -1,0 +1,147 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.CommandResult;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.replica.StoreView;
+import io.holdfast.server.member.replica.WriteCheck;
+import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutKeys;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.Summary;
+import io.holdfast.server.rollout.Texts;
+import io.holdfast.server.rollout.approval.ChosenBranches;
+import io.holdfast.server.rollout.approval.DeadlineEffect;
+import io.holdfast.server.rollout.approval.DeadlineEffect.Pending;
+import io.holdfast.server.rollout.approval.DeadlineEffect.Unseen;
+import io.holdfast.server.rollout.approval.WrittenKeys;
+import io.holdfast.server.service.Response;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * Refuses a write after which a deadline would give a protected profile a value that no approver
+ * has seen. The decision is a precondition of the write. Thread-safe.
+ */
+final class DeadlineGuard implements WriteCheck {
+  private static final int ATTEMPTS_MAX = 100;
+
+  private final StepRunner steps;
+  private final Turns turns = new Turns();
+
+  DeadlineGuard(StepRunner steps) {
+    this.steps = steps;
+  }
+
+  @Override
+  public CompletionStage<Response<CommandResult>> check(WriteRequest request, Next next) {
+    return request.command() instanceof Operation write
+            && steps.index().mayHaveDeadlines()
+            && !steps.gate().rules().activeKeysNear(WrittenKeys.of(write)).isEmpty()
+        ? attempt(request, next, 1)
+        : next.proceed(request);
+  }
+
+  /** Writes that have overtaken each other take turns. */
+  private CompletionStage<Response<CommandResult>> attempt(
+      WriteRequest request, Next next, int number) {
+    if (number > ATTEMPTS_MAX) {
+      return CompletableFuture.failedStage(EtcdError.TOO_MANY_REQUESTS.asException());
+    }
+    return (number == 1 ? propose(request, next) : turns.take("", () -> propose(request, next)))
+        .exceptionallyCompose(
+            failure ->
+                StepRunner.isOvertaken(failure)
+                        && request.precondition().holdsIn(steps.member().store())
+                    ? attempt(request, next, number + 1)
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private CompletionStage<Response<CommandResult>> propose(WriteRequest request, Next next) {
+    return steps
+        .clientWork()
+        .run(request.caller(), request::isGone, view -> decide(request, view))
+        .thenCompose(read -> next.proceed(request.onlyIf(read)));
+  }
+
+  /** Throws DRAFT_CONFLICT, or returns what the decision depends on. */
+  private Precondition decide(WriteRequest request, StoreView stored) {
+    Operation write = (Operation) request.command();
+    StoreView view = request.preview().map(preview -> preview.over(stored)).orElse(stored);
+    RolloutReader reader = new RolloutReader(stored);
+    List<Summary> near =
+        steps.index().withDeadline(reader).stream()
+            .filter(one -> writesAny(write, inputsOf(one)))
+            .toList();
+    // A restore writes its own record, and leads to a state that earlier decisions have covered.
+    if (near.isEmpty()
+        || writesAny(
+            write, near.stream().map(one -> KeyRange.single(RolloutKeys.record(one.name()))))) {
+      return Precondition.NONE;
+    }
+    List<Pending> pending = new TemporaryChanges(steps, reader).pendingAmong(near);
+    if (pending.isEmpty()) {
+      return Precondition.NONE;
+    }
+    ChosenBranches chosen = ChosenBranches.of(write, view);
+    DeadlineEffect effect = new DeadlineEffect(steps.effects().get(), view);
+    Rollout first = pending.get(0).rollout();
+    Optional<Unseen> unseen =
+        steps
+            .effects()
+            .get()
+            .withinLimits(() -> effect.of(chosen.write(), pending, steps.gate().rules()))
+            .orElseGet(() -> Optional.of(new Unseen(first, first.place(), Optional.empty())));
+    if (unseen.isPresent()) {
+      throw refusal(unseen.get(), steps.permissions(request.requester().viewer()));
+    }
+    return new ApprovedEffects(steps, reader)
+        .unchanged(chosen.read(), effect.layers(), first.place().root());
+  }
+
+  /** Its target can be a folder above or below an application. */
+  private static Stream<KeyRange> inputsOf(Summary temporary) {
+    return ApprovedEffects.inputsOf(TemporaryChanges.ownerOf(temporary.target())).stream()
+        .map(KeyRange::prefix);
+  }
+
+  private static boolean writesAny(Operation write, Stream<KeyRange> ranges) {
+    return ranges.anyMatch(range -> WrittenKeys.of(write).anyMatch(range::overlaps));
+  }
+
+  private static StoreException refusal(Unseen unseen, Permissions writer) {
+    Rollout temporary = unseen.rollout();
+    ApplicationKeys application = unseen.application();
+    boolean readable = writer.may(KeyRange.prefix(application.target()), AccessKind.READ);
+    String deadline =
+        "the deadline of " + (writer.maySee(temporary) ? temporary.title() : "a temporary change");
+    String cause =
+        unseen.property().isEmpty()
+            ? "the layers or their temporary changes are too many to check what a protected profile gets at "
+                + deadline
+            : "at "
+                + deadline
+                + ", "
+                + (readable
+                    ? Texts.shortened(unseen.property().get())
+                        + " in a protected profile of "
+                        + Texts.shortened(application.application())
+                    : "a property of a protected profile")
+                + " could get a value that no approver has seen";
+    return new StoreException(
+        EtcdError.DRAFT_CONFLICT,
+        cause
+            + "; wait until "
+            + temporary.draft().deadline().describeDue()
+            + ", or first revert the temporary change or cancel its deadline");
+  }
+}
