@@ -8,6 +8,7 @@ import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.PutResult;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
+import io.holdfast.formats.flags.FlagDocument;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.Access;
@@ -115,7 +116,9 @@ public final class PutCommand implements Callable<Integer>, Step {
   private void warn(Connection store, Bytes content) {
     if (!literal) {
       ExpandedSecrets.check(store, key, content, "put --literal", this::note);
-    } else if (value == null && content.asUtf8().endsWith("\n")) {
+    } else if (value == null
+        && content.asUtf8().endsWith("\n")
+        && !FlagDocument.mayBeIn(content.asUtf8())) {
       note(
           "warning: the line break at the end of the input is part of the literal value; to leave"
               + " it out, use printf instead of echo");

@@ -201,7 +201,9 @@ public final class ImportPlan {
     if (encrypted.isEmpty()) {
       warnings.add(
           "if " + folder + " is encrypted at rest, its profiles need a rule of their own",
-          Option.INLINE_PROFILES.to("keep sections in it"));
+          wanted.size() == 1
+              ? new Remedy[0]
+              : new Remedy[] {Option.INLINE_PROFILES.to("keep sections in it")});
       return;
     }
     for (String layer : folders()) {

@@ -203,8 +203,13 @@ final class KeyFileReader {
     if (ExactFile.matches(documents)) {
       return ExactFile.read(documents.get(0));
     }
-    if (syntax == Syntax.JSON && options.names().isEmpty() && FlagFile.matches(documents)) {
-      return FlagFile.read(text);
+    if (options.names().isEmpty() && FlagFile.matches(documents)) {
+      if (syntax == Syntax.JSON) {
+        return FlagFile.read(text);
+      }
+      warnings.add(
+          "warning: the file looks like feature flag definitions, but in YAML it gives only"
+              + " ordinary properties; to define flags, convert it to JSON");
     }
     if (is(Format.CONSUL, false) || ConsulFile.matches(documents)) {
       return ConsulFile.read(documents, folder, options.stripPrefix(), warnings);

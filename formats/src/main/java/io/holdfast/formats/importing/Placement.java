@@ -55,7 +55,7 @@ final class Placement {
               + profile.get()
               + " and goes to "
               + layers.get().folder(profile.get()),
-          NO_PROFILE);
+          options.profile().isPresent() ? new Remedy[0] : new Remedy[] {NO_PROFILE});
       return;
     }
     if (profile.isPresent() && !Layer.hasProfile(folder, profile.get())) {

@@ -63,16 +63,6 @@ public record Access(
         endpoints, secure, authority, certificate, key, login, dialTimeout, commandTimeout);
   }
 
-  private static Logger printingNotes() {
-    Logger notes = Logger.getLogger("io.holdfast.driver.notes");
-    notes.setFilter(
-        note -> {
-          System.err.println("holdfast: warning: " + note.getMessage());
-          return false;
-        });
-    return notes;
-  }
-
   /** In plain text, as nobody. */
   public static Access plain(List<String> endpoints) {
     Map<String, String> only = Map.of("endpoints", String.join(",", endpoints));
@@ -160,7 +150,7 @@ public record Access(
 
   /** The same for writes, which may override schemas. */
   public int use(Action action, OverrideOption override, ToIntFunction<Connection> work) {
-    Logger notes = printingNotes();
+    Logger notes = StoreNotes.printing();
     try (Connection store = connect(override)) {
       return work.applyAsInt(store);
     } catch (HoldfastException failure) {

@@ -9,12 +9,14 @@ import io.holdfast.driver.admin.ApplicationProperties.Source;
 import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.rollout.Deadline;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.flags.FlagDocument;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.schema.UndeclaredNames;
+import io.holdfast.formats.text.ShortList;
 import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
@@ -55,6 +57,7 @@ public final class ConfigCommand extends Group {
   private static final List<String> HEADS =
       List.of("PROPERTY", "VALUE", "LAYER", "REVISION", "TYPE", "DEFAULT", "NOTES");
   private static final String MASK = "***";
+  private static final int INVALID_FLAGS_MAX = 3;
   private static final int VALUE_CHARS_MAX = 60;
 
   @Command(
@@ -220,14 +223,28 @@ public final class ConfigCommand extends Group {
         TerminalText.line(String.join("; ", notes(property, instances, rivals, deadlines))));
   }
 
-  /** Quotes show whitespace at either end. */
+  /** Quotes show whitespace at either end. The start of flag definitions would say nothing. */
   private static String shown(String value) {
+    if (value.length() > VALUE_CHARS_MAX && FlagDocument.mayBeIn(value)) {
+      FlagDocument document = FlagDocument.read(value);
+      if (!document.flagNames().isEmpty()) {
+        return TerminalText.line(summary(document));
+      }
+    }
     String start =
         value.codePointCount(0, value.length()) <= VALUE_CHARS_MAX
             ? value
             : value.substring(0, value.offsetByCodePoints(0, VALUE_CHARS_MAX)) + "...";
     boolean plain = !value.isEmpty() && value.equals(value.strip());
     return TerminalText.line(plain ? start : '"' + start + '"');
+  }
+
+  private static String summary(FlagDocument document) {
+    int count = document.flagNames().size();
+    List<String> invalid = List.copyOf(document.invalidFlags().keySet());
+    return count
+        + (count == 1 ? " feature flag" : " feature flags")
+        + (invalid.isEmpty() ? "" : " (invalid: " + ShortList.of(invalid, INVALID_FLAGS_MAX) + ")");
   }
 
   private static List<String> notes(

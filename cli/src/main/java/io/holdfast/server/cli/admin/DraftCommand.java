@@ -14,6 +14,7 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.OverrideOption;
+import io.holdfast.server.cli.access.StoreNotes;
 import io.holdfast.server.cli.content.DraftSource;
 import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanText;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -95,18 +97,22 @@ public final class DraftCommand extends Group {
         connection -> {
           Draft draft =
               new Draft(name, target, override.message(), changes.apply(connection), force);
-          check(store, connection, draft, override);
+          List<String> printed = check(store, connection, draft, override);
           Rollouts rollouts = Administration.of(connection).rollouts();
           Rollout created =
-              duration.isPresent()
-                  ? rollouts.createTemporary(draft, duration.get())
-                  : rollouts.create(draft);
+              StoreNotes.ofDraft(
+                  printed,
+                  () ->
+                      duration.isPresent()
+                          ? rollouts.createTemporary(draft, duration.get())
+                          : rollouts.create(draft));
           store.print(review(store, connection, created, false, false));
           return 0;
         });
   }
 
-  private static void check(
+  /** Prints what the store finds in a draft, and returns the messages. */
+  private static List<String> check(
       StoreOptions store, Connection connection, Draft draft, OverrideOption override) {
     String root = ApplicationKeys.of(draft.target()).root();
     Preview preview =
@@ -123,6 +129,7 @@ public final class DraftCommand extends Group {
         Map.of(Kind.DRAFT_NAME, "Choose another name, or replace a draft with --force.");
     new Findings(Optional.of(root), remedies)
         .report(except(preview.findings(), Kind.APPROVAL), false, notes(store));
+    return preview.findings().stream().map(Preview.Finding::message).toList();
   }
 
   private static List<Preview.Finding> except(List<Preview.Finding> findings, Kind... kinds) {
@@ -162,7 +169,13 @@ public final class DraftCommand extends Group {
         Previewer.ofDraft(
             connection, reference, keys, Plan.Options.DEFAULT.withPrefix(root).withReveal(reveal));
     Optional<Plan> plan = Optional.of(preview).filter(Previewer::hasPlan).map(Preview::plan);
-    plan.ifPresent(one -> store.explain(PlanText.of(one) + "\n"));
+    Set<String> secret = reveal ? Set.of() : SecretKeys.in(preview);
+    Set<String> differences =
+        keys.stream()
+            .map(key -> RolloutAnswers.difference(key, secret))
+            .collect(Collectors.toSet());
+    plan.map(one -> PlanText.of(one, flags -> differences.contains(PlanText.flags(flags, ""))))
+        .ifPresent(text -> store.explain(text + "\n"));
     plan.filter(one -> draft.state() == Rollout.State.DRAFT)
         .flatMap(one -> RestartAdvice.forDraft(one, draft.name()))
         .ifPresent(store::complain);
@@ -176,7 +189,7 @@ public final class DraftCommand extends Group {
             || RevealHint.isNeeded(preview.plan().applications()))) {
       store.explain("holdfast: *** is a masked value; holdfast draft diff --reveal prints it\n");
     }
-    return RolloutAnswers.diff(draft, keys, plan, reveal ? Set.of() : SecretKeys.in(preview));
+    return RolloutAnswers.diff(draft, keys, plan, secret);
   }
 
   @Command(

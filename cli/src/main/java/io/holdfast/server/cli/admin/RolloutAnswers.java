@@ -204,13 +204,7 @@ final class RolloutAnswers {
     for (KeyDiff key : keys) {
       text.append(TerminalText.line(key.key().asUtf8()))
           .append(key.conflict() ? " (conflict: changed after the draft was created)\n" : "\n");
-      if (key.masked() || secret.contains(key.key().asUtf8())) {
-        text.append(
-            LineDifference.masked(key.before().map(Value::bytes), key.after().map(Value::bytes)));
-      } else {
-        text.append(
-            LineDifference.of(key.before().map(Value::bytes), key.after().map(Value::bytes)));
-      }
+      text.append(difference(key, secret));
       if (key.after().isPresent() && !type(key.before()).equals(type(key.after()))) {
         String type = type(key.after()).isEmpty() ? "none" : type(key.after());
         text.append("  (content type: ").append(TerminalText.line(type)).append(")\n");
@@ -223,6 +217,15 @@ final class RolloutAnswers {
     json.put("changes", keys.stream().map(RolloutAnswers::json).toList());
     plan.ifPresent(one -> json.put("plan", PlanJson.of(one)));
     return new CommandOutput(text.toString(), json, Optional.empty());
+  }
+
+  /** The lines that show how the value of a key changes. */
+  static String difference(KeyDiff key, Set<String> secret) {
+    Optional<Bytes> before = key.before().map(Value::bytes);
+    Optional<Bytes> after = key.after().map(Value::bytes);
+    return key.masked() || secret.contains(key.key().asUtf8())
+        ? LineDifference.masked(before, after)
+        : LineDifference.of(before, after);
   }
 
   private static String type(Optional<Value> value) {

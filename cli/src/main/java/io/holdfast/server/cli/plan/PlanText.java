@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,7 +43,12 @@ public final class PlanText {
 
   /** The changes, then the remarks; lines with their ends, and safe for a terminal. */
   public static String of(Plan plan) {
-    StringBuilder text = new StringBuilder(changes(plan.applications()));
+    return of(plan, flags -> false);
+  }
+
+  /** The same without the lists of flags that the caller prints afterwards. */
+  public static String of(Plan plan, Predicate<List<Plan.FlagChange>> listedBelow) {
+    StringBuilder text = new StringBuilder(changes(plan.applications(), listedBelow));
     if (!plan.hasChanges()) {
       text.append(
           plan.notes().isEmpty() ? "No property changes.\n" : "No known property changes.\n");
@@ -53,12 +59,24 @@ public final class PlanText {
 
   /** Only the changes. */
   public static String changes(List<Plan.Application> applications) {
+    return changes(applications, flags -> false);
+  }
+
+  private static String changes(
+      List<Plan.Application> applications, Predicate<List<Plan.FlagChange>> listedBelow) {
     StringBuilder text = new StringBuilder();
     for (Group group : groups(applications)) {
       text.append(TerminalText.line(group.heading())).append(":\n");
       for (Plan.Change change : group.changes()) {
         text.append(TerminalText.line(line(change))).append('\n');
-        change.flags().ifPresent(flags -> text.append(flags(flags, "      ")));
+        change
+            .flags()
+            .ifPresent(
+                flags ->
+                    text.append(
+                        listedBelow.test(flags)
+                            ? "      (listed below)\n"
+                            : flags(flags, "      ")));
       }
     }
     return text.toString();

@@ -11,7 +11,10 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.schema.SchemaStore;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -152,6 +155,68 @@ class FeatureFlagsTest extends GitOpsFixture {
     draft("hidden", "--profile=prod --unset=flagd " + set).exits(0).says("hidden/flagd defines");
     put("hidden,dev/flagd", "{\"flags\": {}}");
     draft("hidden", "--profile=dev " + set).exits(0).omits(warning);
+  }
+
+  @Test
+  void aDraftSaysEachThingOnce() throws IOException {
+    String notes =
+        withNotes(() -> draft("once", "--set=features.a=flase --set=features.b=ture"))
+            .exits(0)
+            .err();
+    assertEquals(2, notes.split("is not a boolean", -1).length - 1, notes);
+    assertFalse(notes.contains("accepted"), notes);
+
+    put("once/flagd", flags(10));
+    Path file = Files.writeString(work.resolve("flags.json"), flags(25));
+    Result changed = draft("once", "--file=" + file).exits(0);
+    assertTrue(changed.out().contains("express-checkout: 10% -> 25%"), changed::toString);
+    assertFalse(changed.err().contains("express-checkout"), changed::toString);
+    // Only the plan compares a profile's new key with the definitions that it replaces.
+    draft("once", "--profile=prod --file=" + file).says("express-checkout: 10% -> 25%");
+  }
+
+  @Test
+  void theNotesOfAFileForAProfileHaveNoUselessAdvice() throws IOException {
+    Path file = Files.writeString(work.resolve("flags.json"), flags(25));
+    draft("placed", "--profile=prod --file=" + file + " " + user("eve", "placed", "editor", "*"))
+        .exits(0)
+        .says("goes to config/placed,prod/", "is encrypted at rest")
+        .omits("in its name")
+        .omits("--inline-profiles");
+  }
+
+  @Test
+  void aYamlFileOfFlagsGetsAWarning() throws IOException {
+    String yaml = "flags:\n  a:\n    state: ENABLED\n    variants: {x: 1}\n";
+    Path file = Files.writeString(work.resolve("flags.yaml"), yaml);
+    draft("yaml", "--file=" + file).exits(0).says("convert it to JSON");
+    draft("yaml", "--names=properties --file=" + file).exits(0).omits("convert it to JSON");
+  }
+
+  @Test
+  void theLastLineBreakOfDefinitionsGetsNoWarning() {
+    putLiteral("config/piped/flagd", flags(10)).omits("line break");
+    putLiteral("config/piped/word", "text\n").says("line break");
+  }
+
+  private static Result putLiteral(String key, String input) {
+    InputStream original = System.in;
+    System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+    try {
+      return run(new PutCommand(), "--literal", key, ROOT).exits(0);
+    } finally {
+      System.setIn(original);
+    }
+  }
+
+  @Test
+  void theTableOfPropertiesCountsTheFlags() {
+    put("listed/flagd", flags(10));
+    admin("schema mode config/listed/ warn").exits(0);
+    put("listed,prod/flagd", withTypo());
+    admin("config show listed --profile=prod")
+        .exits(0)
+        .says("40 feature flags (invalid: express-checkout)", "hides 40 feature flags in");
   }
 
   @Test

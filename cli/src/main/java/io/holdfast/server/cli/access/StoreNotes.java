@@ -1,0 +1,67 @@
+package io.holdfast.server.cli.access;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.logging.Filter;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+
+/** Prints the warnings that the store returns with a response, which the driver logs. */
+public final class StoreNotes {
+  private static final String ACCEPTED = "the write was accepted, but ";
+  private static final String ALSO = "; also, ";
+  private static final String CUT = "...";
+
+  private StoreNotes() {}
+
+  /** Starts printing them. The caller must keep the logger reachable. */
+  static Logger printing() {
+    Logger notes = logger();
+    notes.setFilter(printer(Optional::of));
+    return notes;
+  }
+
+  /** Creates a draft, and prints only the warnings that its preview did not have. */
+  public static <T> T ofDraft(List<String> printed, Supplier<T> creation) {
+    Logger notes = logger();
+    Filter usual = notes.getFilter();
+    notes.setFilter(printer(note -> withoutRepeats(note, printed)));
+    try {
+      return creation.get();
+    } finally {
+      notes.setFilter(usual);
+    }
+  }
+
+  private static Optional<String> withoutRepeats(String note, List<String> printed) {
+    if (!note.startsWith(ACCEPTED)) {
+      return Optional.of(note);
+    }
+    return Stream.of(note.substring(ACCEPTED.length()).split(ALSO, -1))
+        .filter(part -> printed.stream().noneMatch(message -> repeats(part, message)))
+        .reduce((first, second) -> first + ALSO + second)
+        .map(rest -> "the draft was accepted, but " + rest);
+  }
+
+  /** The store cuts a long note. */
+  private static boolean repeats(String part, String message) {
+    return part.endsWith(CUT)
+        ? message.startsWith(part.substring(0, part.length() - CUT.length()))
+        : message.equals(part);
+  }
+
+  private static Logger logger() {
+    return Logger.getLogger("io.holdfast.driver.notes");
+  }
+
+  private static Filter printer(Function<String, Optional<String>> wording) {
+    return note -> {
+      wording
+          .apply(note.getMessage())
+          .ifPresent(text -> System.err.println("holdfast: warning: " + text));
+      return false;
+    };
+  }
+}
