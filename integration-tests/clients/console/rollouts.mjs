@@ -130,6 +130,7 @@ await play({
 
   async 'an emergency reverts it without approval'() {
     await button('Revert').click();
+    assert.equal(await dialog.getByLabel('Restart the instances').isChecked(), false);
     await dialog.getByLabel('Emergency').check();
     await confirm('Revert');
     await page.waitForURL(url => url.hash.includes('/revert-larger-pool'));
@@ -169,6 +170,25 @@ await play({
     await act('Delete');
     await link('larger-pool').waitFor();
     assert.equal(await link('other').count(), 0);
+  },
+
+  async 'the revert of a property that is read at startup offers restarts'() {
+    await put('holdfast/schemas/config/valve/@application/1', JSON.stringify({
+      holdfastSchema: 1, application: 'valve', version: '1', properties: [{name: 'port', type: 'int', javaType: 'int', restartRequired: true}],
+    }));
+    await put('holdfast/instances/valve/c1', JSON.stringify({format: 1, instance: 'valve-c1', id: 'c1', revision: 1, since: new Date(), prefixes: ['config/valve/']}));
+    await post('rollouts', {name: 'port', target: 'config/valve/', changes: [{key: 'config/valve/port', value: '8'}]});
+    await post('rollouts/port/start', {});
+    await open('rollout/port');
+    await see('Instances that have not reported the stored values yet');
+    await button('Revert').click();
+    assert.ok(await dialog.getByLabel('Restart the instances').isChecked());
+    await lookAtBothSizes('revert-startup');
+    await confirm('Revert');
+    await page.waitForURL(url => url.hash.includes('/revert-port'));
+    await state('restart required');
+    await Promise.all(['port', 'revert-port'].map(name => send('DELETE', `/api/v1/rollouts/${name}`)));
+    await Promise.all(['holdfast/instances/valve/c1', 'holdfast/schemas/config/valve/@application/1'].map(key => call('kv/deleterange', {key: btoa(key)})));
   },
 
   async 'a revert restarts the instances, and a button restarts those that wait'() {

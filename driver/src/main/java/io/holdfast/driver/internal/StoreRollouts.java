@@ -288,23 +288,22 @@ final class StoreRollouts implements Rollouts {
 
   @Override
   public Rollout revert(String name, boolean force) {
-    return revert(name, force, false);
+    return revert(name, force, RolloutRevertRequest.newBuilder());
   }
 
-  private Rollout revert(String name, boolean force, boolean noRestart) {
+  private Rollout revert(String name, boolean force, RolloutRevertRequest.Builder request) {
     return change(
-        "revert",
-        RolloutsGrpc.getRevertMethod(),
-        RolloutRevertRequest.newBuilder()
-            .setName(name)
-            .setForce(force)
-            .setNoRestart(noRestart)
-            .build());
+        "revert", RolloutsGrpc.getRevertMethod(), request.setName(name).setForce(force).build());
   }
 
   @Override
   public Rollout revertWithoutRestarts(String name, boolean force) {
-    return revert(name, force, true);
+    return revert(name, force, RolloutRevertRequest.newBuilder().setNoRestart(true));
+  }
+
+  @Override
+  public Rollout revertAndRestart(String name, boolean force) {
+    return revert(name, force, RolloutRevertRequest.newBuilder().setRestart(true));
   }
 
   @Override

@@ -243,6 +243,8 @@ public record Rollout(
    *     values only when they restart. In a list, an environment's earlier rollouts have only those
    *     that wait for their own changes
    * @param restarting whether it has ended, but the leader still restarts instances for it
+   * @param unconfirmed only from {@link Rollouts#get}, once it has completed: how many instances
+   *     have not reported yet that they have applied its revision
    */
   public record Findings(
       Optional<String> waitingFor,
@@ -252,7 +254,8 @@ public record Rollout(
       Names stillRunning,
       Names restartCandidates,
       Names awaitingRestart,
-      boolean restarting) {
+      boolean restarting,
+      int unconfirmed) {
     /** Those of a draft, and all that a store of an earlier release returns. */
     public static final Findings NONE =
         new Findings(Optional.empty(), List.of(), Names.NONE, Names.NONE, Names.NONE);
@@ -273,7 +276,8 @@ public record Rollout(
           stillRunning,
           restartCandidates,
           Names.NONE,
-          false);
+          false,
+          0);
     }
 
     /** Creates one without candidates for a restart. */

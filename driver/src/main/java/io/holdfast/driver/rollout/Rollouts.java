@@ -164,6 +164,15 @@ public interface Rollouts {
    */
   Rollout revert(String name, boolean force);
 
+  /**
+   * Like {@link #revert}, but restarts the instances even if the rollout had no restarts. A store
+   * of an earlier release only reverts.
+   */
+  default Rollout revertAndRestart(String name, boolean force) {
+    throw new HoldfastException(
+        ErrorState.NOT_SUPPORTED, "this implementation restarts no instances");
+  }
+
   /** Like {@link #revert}, but restarts no instance. */
   default Rollout revertWithoutRestarts(String name, boolean force) {
     throw new HoldfastException(

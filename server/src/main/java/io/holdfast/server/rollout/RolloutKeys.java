@@ -101,6 +101,11 @@ public final class RolloutKeys {
     return Key.of(DATA + draftId + "/note");
   }
 
+  /** Marks a draft that the same request goes on to publish without its approval. */
+  public static Key emergency(String draftId) {
+    return Key.of(DATA + draftId + "/emergency");
+  }
+
   /** Created by the transaction that writes the changes. */
   public static Key completed(String draftId) {
     return Key.of(DATA + draftId + "/completed");

@@ -14,6 +14,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -135,8 +136,20 @@ final class ConfigRollbackCommand implements Callable<Integer> {
       }
     }
     print(rollback, written, null);
-    RestartAdvice.afterWrite(rollback.plan(), options.layer()).ifPresent(store::complain);
+    RestartAdvice.afterWrite(rollback.plan(), layerOf(steps)).ifPresent(store::complain);
     return 0;
+  }
+
+  /** The only layer that the steps change, or else the one that was asked for. */
+  private String layerOf(List<List<KeyChange>> steps) {
+    ApplicationKeys application = ApplicationKeys.of(options.layer()).withoutProfile();
+    List<String> layers =
+        steps.stream()
+            .flatMap(List::stream)
+            .map(change -> application.ownLayerOf(change.key().asUtf8()).orElse(options.layer()))
+            .distinct()
+            .toList();
+    return layers.size() == 1 ? layers.get(0) : options.layer();
   }
 
   /** Previews all steps. An approval rule does not stop the rollback, but makes it a draft. */

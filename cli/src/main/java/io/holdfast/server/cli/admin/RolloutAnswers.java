@@ -61,10 +61,21 @@ final class RolloutAnswers {
       return (rollout.draft().keys() == 0 ? "" : "published, ") + "restarting instances";
     }
     int waiting = rollout.findings().awaitingRestart().count();
-    return waiting == 0
-        ? "completed"
-        : "completed, but %s for a restart"
-            .formatted(waiting == 1 ? "1 instance waits" : waiting + " instances wait");
+    String left =
+        (waiting == 1 ? "1 instance waits" : waiting + " instances wait") + " for a restart";
+    if (hasStoppedRestarts(rollout)) {
+      return (rollout.draft().keys() == 0 ? "stopped" : "published, but stopped")
+          + (waiting == 0 ? "" : ", and " + left);
+    }
+    return waiting == 0 ? "completed" : "completed, but " + left;
+  }
+
+  private static boolean hasStoppedRestarts(Rollout rollout) {
+    return rollout
+        .run()
+        .filter(run -> run.restart() && run.stages().isEmpty())
+        .flatMap(Rollout.Run::reason)
+        .isPresent();
   }
 
   /** A completed rollout is not in effect until its instances have restarted. */

@@ -40,6 +40,7 @@ import picocli.CommandLine.Parameters;
       "  holdfast rollout status bigger-pool"
     })
 public final class RolloutCommand extends Group {
+  private static final Duration REPORTS_TIMEOUT = Duration.ofSeconds(30);
   private static final String NAME =
       "The name of the draft or rollout; if several have it, NAME@APPLICATION[,PROFILE].";
   private static final String UNKNOWN_LAYER = "config/APPLICATION,PROFILE/";
@@ -365,7 +366,7 @@ public final class RolloutCommand extends Group {
         "  holdfast rollout revert more-workers --wait",
         "",
         "This creates the draft revert-NAME and publishes it at once. If that needs approval, the"
-            + " draft remains, and the exit code is 5. If the rollout had --restart, the instances"
+            + " draft remains, and the exit code is 5. If it or the rollout has --restart, the instances"
             + " with holdfast.config.restart=exit then restart again, one at a time."
       })
   int revert(
@@ -378,18 +379,33 @@ public final class RolloutCommand extends Group {
                   "Overwrite keys that have changed since, and accept that another of several keys that set a property may win.")
           boolean force,
       @Option(
+              names = "--restart",
+              description = "Restart the instances, even if the rollout had no --restart.")
+          boolean restart,
+      @Option(
               names = "--no-restart",
               description = "Leave the instances running, even if the rollout had --restart.")
           boolean noRestart,
-      @Option(names = "--wait", description = RestartCommand.WAIT) boolean wait) {
+      @Option(
+              names = "--wait",
+              description =
+                  "Wait for the restarts and the instances' reports. The exit code is 1 if an instance still runs without the former values.")
+          boolean wait) {
+    if (restart && noRestart) {
+      throw CommandFailure.usage("--restart contradicts --no-restart", "Use only one of them.");
+    }
     return use(
         store,
         override,
         "revert",
         name,
         all -> {
-          Rollout undo =
-              noRestart ? all.revertWithoutRestarts(name, force) : all.revert(name, force);
+          Rollout undo;
+          if (restart) {
+            undo = all.revertAndRestart(name, force);
+          } else {
+            undo = noRestart ? all.revertWithoutRestarts(name, force) : all.revert(name, force);
+          }
           if (undo.state() == Rollout.State.DRAFT) {
             throw new CommandFailure(
                 ExitCodes.REFUSED,
@@ -397,8 +413,44 @@ public final class RolloutCommand extends Group {
                 "Have someone else run holdfast draft approve, then run holdfast rollout start;"
                     + " or use --emergency.");
           }
-          return published(store, all, undo, wait);
+          if (restartsWithoutStages(undo)) {
+            return published(store, all, undo, wait);
+          }
+          if (restart) {
+            store.complain(
+                "warning: no instance is restarted, because that needs all members to be upgraded");
+          }
+          return wait ? awaitReports(store, all, undo) : published(store, all, undo, false);
         });
+  }
+
+  /** Only an instance's next report shows whether it needs a restart for the stored values. */
+  private static int awaitReports(StoreOptions store, Rollouts all, Rollout done) {
+    RolloutPoller poller = new RolloutPoller(store, all, done);
+    long startNanos = poller.nanoTime();
+    Rollout rollout = poller.next();
+    while (rollout.findings().unconfirmed() > 0
+        && poller.nanoTime() - startNanos < REPORTS_TIMEOUT.toNanos()) {
+      rollout = poller.next();
+    }
+    int unconfirmed = rollout.findings().unconfirmed();
+    if (unconfirmed > 0) {
+      store.explain(RolloutFindings.remarks(rollout));
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          "%s has stored its values, but %s not applied them within %d s"
+              .formatted(
+                  done.name(),
+                  unconfirmed == 1 ? "1 instance has" : unconfirmed + " instances have",
+                  REPORTS_TIMEOUT.toSeconds()),
+          "See holdfast config show for the state of each instance.");
+    }
+    show(store, rollout);
+    if (rollout.findings().awaitingRestart().count() > 0) {
+      return ExitCodes.FAILED;
+    }
+    RestartAdvice.afterRollout(all, done).ifPresent(store::complain);
+    return 0;
   }
 
   static String withId(Rollout rollout) {

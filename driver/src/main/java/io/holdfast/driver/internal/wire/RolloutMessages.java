@@ -123,7 +123,8 @@ public final class RolloutMessages {
         names(info.getStillRunning()),
         names(info.getRestartCandidates()),
         names(info.getAwaitingRestart()),
-        info.getRestarting());
+        info.getRestarting(),
+        info.getUnconfirmed());
   }
 
   private static Rollout.Names names(Names names) {

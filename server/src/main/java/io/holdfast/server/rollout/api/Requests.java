@@ -94,7 +94,9 @@ public final class Requests {
   public record RevertOptions(
       @Schema(description = "Overwrite keys that have changed since the rollout.") boolean force,
       @Schema(description = "Do not restart the instances, even if the rollout has restarted them.")
-          boolean noRestart) {}
+          boolean noRestart,
+      @Schema(description = "Restart the instances, even if the rollout had no restarts.")
+          boolean restart) {}
 
   /** Restarts the instances that wait for a restart. */
   @Schema(requiredProperties = "layer", additionalProperties = Schema.False.class)

@@ -87,7 +87,11 @@ public record Rollout(
     @Schema(
             description =
                 "Present if it has ended, but the leader still restarts instances for it.")
-        Boolean restarting) {
+        Boolean restarting,
+    @Schema(
+            description =
+                "Only after a get, once it has completed: how many instances have not reported yet that they have applied its revision.")
+        Integer unconfirmed) {
 
   /** The chosen instances that report one state for a changed property. */
   @Schema(name = "RolloutEvidence")
@@ -190,7 +194,8 @@ public record Rollout(
         names(info.getWithoutEvidence()),
         names(info.getStillRunning()),
         names(info.getAwaitingRestart()),
-        info.getRestarting() ? true : null);
+        info.getRestarting() ? true : null,
+        info.getUnconfirmed() == 0 ? null : info.getUnconfirmed());
   }
 
   private static Skip skip(RolloutInfo info) {

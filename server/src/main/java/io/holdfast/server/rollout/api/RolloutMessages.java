@@ -147,13 +147,7 @@ final class RolloutMessages {
             .setWaitingFor(status.waitingFor());
     setIfAny(findings.unread(), info::setUnread);
     setIfAny(findings.withoutEvidence(), info::setWithoutEvidence);
-    info.setRestarting(rollout.hasEnded() && rollout.isRestarting());
-    setIfAny(
-        status.stillRunning(),
-        rollout.state() == Rollout.State.COMPLETED
-            ? info::setAwaitingRestart
-            : info::setStillRunning);
-    setIfAny(status.restartCandidates(), info::setRestartCandidates);
+    addRestarts(status, info);
     rollout
         .skippedApproval()
         .ifPresent(
@@ -183,6 +177,18 @@ final class RolloutMessages {
         .limit(INSTANCES_MAX)
         .forEach(one -> info.addInstances(instance(status, one)));
     return info;
+  }
+
+  private static void addRestarts(Status status, RolloutInfo.Builder info) {
+    Rollout rollout = status.rollout();
+    info.setUnconfirmed(status.unconfirmed());
+    info.setRestarting(rollout.hasEnded() && rollout.isRestarting());
+    setIfAny(
+        status.stillRunning(),
+        rollout.state() == Rollout.State.COMPLETED
+            ? info::setAwaitingRestart
+            : info::setStillRunning);
+    setIfAny(status.restartCandidates(), info::setRestartCandidates);
   }
 
   private static DeadlineInfo.Builder deadline(Deadline deadline) {

@@ -254,7 +254,10 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
         observer,
         () ->
             rollouts.revert(
-                requester(), request.getName(), request.getForce(), !request.getNoRestart()),
+                requester(),
+                request.getName(),
+                request.getForce(),
+                RolloutUseCases.RevertRestarts.of(request.getRestart(), request.getNoRestart())),
         RolloutMessages::response);
   }
 

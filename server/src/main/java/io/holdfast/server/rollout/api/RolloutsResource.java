@@ -351,6 +351,7 @@ public class RolloutsResource {
             .setName(name)
             .setForce(options.force())
             .setNoRestart(options.noRestart())
+            .setRestart(options.restart())
             .build());
   }
 

@@ -276,6 +276,10 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
     return emergencies.admit(who, guardedKeys(approval), refusal);
   }
 
+  boolean wouldSkip(Requester who, Approval approval) {
+    return emergencies.wouldAdmit(who, guardedKeys(approval));
+  }
+
   ApprovalRules rules() {
     return rulesChanging ? readRules(member.store()) : rules;
   }

@@ -110,12 +110,22 @@ final class AwaitedRestarts {
             .toList());
   }
 
-  /** Adds to the status of a completed rollout all instances of its layers that wait. */
+  /**
+   * Adds to the status of a completed rollout all instances of its layers that wait, and counts
+   * those whose reports do not show yet whether they need a restart.
+   */
   Status addTo(Status status, Permissions permissions) {
     Rollout rollout = status.rollout();
-    return rollout.state() == Rollout.State.COMPLETED
-        ? with(status, namesOf(rollout, environmentOf(rollout).needingRestart().get()), permissions)
-        : status;
+    if (rollout.state() != Rollout.State.COMPLETED) {
+      return status;
+    }
+    List<String> names = namesOf(rollout, environmentOf(rollout).needingRestart().get());
+    long published = rollout.isRestartOnly() ? 0 : reader.publicationOf(rollout.draft().id());
+    long unconfirmed =
+        status.instances().stream()
+            .filter(one -> one.revision() < published && !one.stopping())
+            .count();
+    return status.withOutdated(shown(rollout, names, permissions), (int) unconfirmed);
   }
 
   /** Adds {@link #inList} to each, and keeps their order. */
@@ -128,7 +138,8 @@ final class AwaitedRestarts {
     for (List<Integer> environment : byScope.values()) {
       for (int at : environment) {
         Status one = listed.get(at);
-        all.set(at, with(one, WorkMeter.part(() -> inList(one.rollout())), permissions));
+        List<String> names = WorkMeter.part(() -> inList(one.rollout()));
+        all.set(at, one.withOutdated(shown(one.rollout(), names, permissions), 0));
       }
     }
     return all;
@@ -222,16 +233,15 @@ final class AwaitedRestarts {
     return environment;
   }
 
-  private static Status with(Status status, List<String> names, Permissions permissions) {
+  private static Names shown(Rollout rollout, List<String> names, Permissions permissions) {
     if (names.isEmpty()) {
-      return status;
+      return Names.NONE;
     }
-    Rollout rollout = status.rollout();
     boolean named =
         permissions.mayWriteLayers(rollout)
             || rollout.reach().readers().stream()
                 .map(folder -> KeyRange.prefix(RolloutKeys.INSTANCES + folder))
                 .allMatch(reports -> permissions.may(reports, AccessKind.READ));
-    return status.withOutdated(Names.of(names, named ? NAMES_MAX : 0));
+    return Names.of(names, named ? NAMES_MAX : 0);
   }
 }

@@ -25,6 +25,7 @@ import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.rollout.usecase.RolloutUseCases.RevertRestarts;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import io.holdfast.server.service.Preview.Finding;
 import io.holdfast.server.service.Preview.Kind;
@@ -96,6 +97,9 @@ record Drafts(StepRunner steps) {
     Approval approval = steps.approval(reader, changes);
     if (!approval.rules().isEmpty()) {
       recordEffect(RolloutKeys.createdEffect(draft.id()), rollout, approval, transaction);
+      if (revert.isPresent() && steps.gate().wouldSkip(who, approval)) {
+        transaction.put(Command.Put.of(RolloutKeys.emergency(draft.id()), new byte[0]));
+      }
     }
     if (rollout.isWide() && approval.roles().size() > 1) {
       who.notes()
@@ -364,7 +368,7 @@ record Drafts(StepRunner steps) {
 
   /** The undoing is a draft like any other, so that it cannot be used to avoid an approval. */
   StepRunner.Attempt<Status> createInverse(
-      RolloutReader reader, Requester who, String name, boolean force, boolean restart) {
+      RolloutReader reader, Requester who, String name, boolean force, RevertRestarts restarts) {
     Permissions permissions = steps.permissions(who.caller());
     Rollout done =
         steps
@@ -406,8 +410,11 @@ record Drafts(StepRunner steps) {
       String end = "-" + Texts.digest(undo);
       undo = undo.substring(0, Math.min(undo.length(), NAME_CHARS_MAX - end.length())) + end;
     }
-    Run.Options options = new Restarting(steps, reader).optionsForRevert(done);
-    if (restart && done.run().options().restart() && !options.restart()) {
+    boolean needed = restarts == RevertRestarts.ALWAYS || done.run().options().restart();
+    boolean restart = restarts != RevertRestarts.NEVER;
+    Run.Options options =
+        needed ? new Restarting(steps, reader).restartingAfter(done) : Run.Options.NONE;
+    if (restart && needed && !options.restart()) {
       who.notes()
           .accept("accepted, but a revert restarts instances only once all members are upgraded");
     }

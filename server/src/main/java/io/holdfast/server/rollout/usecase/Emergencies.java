@@ -42,6 +42,15 @@ final class Emergencies {
     return hasPrivilege(caller) || isOnCall(caller, keys);
   }
 
+  /** Whether {@link #admit} would let a request pass. */
+  boolean wouldAdmit(Requester who, List<KeyRange> keys) {
+    return who.has(Exemption.EMERGENCY) && maySkip(who.caller(), keys) && !lacksReason(who);
+  }
+
+  private boolean lacksReason(Requester who) {
+    return !hasPrivilege(who.caller()) && NO_REASON.matcher(who.annotation().message()).matches();
+  }
+
   private boolean hasPrivilege(Caller caller) {
     return member.applier().auth().hasPrivilege(caller, Privilege.EMERGENCY_WRITE);
   }
@@ -90,7 +99,7 @@ final class Emergencies {
     if (!maySkip(caller, keys)) {
       throw EtcdError.EMERGENCY_DENIED.asException();
     }
-    if (!hasPrivilege(caller) && NO_REASON.matcher(who.annotation().message()).matches()) {
+    if (lacksReason(who)) {
       throw new StoreException(
           EtcdError.APPROVAL_REQUIRED,
           "you may skip it only with a reason; add -m REASON, or the header Holdfast-Message");

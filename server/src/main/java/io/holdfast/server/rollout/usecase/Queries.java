@@ -82,7 +82,8 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         conflicts,
         waitingFor(rollout, all, named),
         Names.of(stillRunning(rollout, all), named ? NAMES_MAX : 0),
-        Names.of(candidates, named ? NAMES_MAX : 0));
+        Names.of(candidates, named ? NAMES_MAX : 0),
+        0);
   }
 
   private String waitingFor(Rollout rollout, Participants all, boolean named) {

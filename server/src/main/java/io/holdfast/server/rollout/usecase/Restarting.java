@@ -35,9 +35,17 @@ record Restarting(StepRunner steps, RolloutReader reader) {
 
   /** Returns the options of the run that reverts a rollout, and restarts its instances again. */
   Run.Options optionsForRevert(Rollout done) {
-    Run.Options options = done.run().options();
-    if (!options.restart() || !new AutomaticRestarts(steps, reader).hasQueue()) {
+    return done.run().options().restart() ? restartingAfter(done) : Run.Options.NONE;
+  }
+
+  /** The same for a revert that is to restart them in any case, if all members support that. */
+  Run.Options restartingAfter(Rollout done) {
+    if (!new AutomaticRestarts(steps, reader).hasQueue()) {
       return Run.Options.NONE;
+    }
+    Run.Options options = done.run().options();
+    if (!options.restart()) {
+      return Controls.restartOptions(0, false);
     }
     Run.Exits exits = done.run().isAutomatic() ? options.exits() : Run.Exits.EXCEPT_LAST_READY;
     return new Run.Options(true, false, options.startTimeoutMillis(), exits);

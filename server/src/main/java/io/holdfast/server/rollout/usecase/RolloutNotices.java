@@ -177,6 +177,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
     List<Change> changes = whole ? reader.changes(rollout.draft()) : List.of();
     if (event.equals(Webhook.APPROVAL)
         && (rollout.draft().isRejected()
+            || reader.modRevision(RolloutKeys.emergency(rollout.draft().id())) > 0
             || !steps
                 .approval(reader, changes)
                 .isMissing(steps.member().applier().auth(), rollout))) {

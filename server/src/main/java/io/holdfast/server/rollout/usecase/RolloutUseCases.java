@@ -89,6 +89,7 @@ public final class RolloutUseCases {
    * @param waitingFor empty unless it is in progress or still restarts instances
    * @param stillRunning the instances that wait for a restart. After a rollback, those that started
    *     with the changes
+   * @param unconfirmed how many instances have not reported that they have its stored values
    */
   public record Status(
       Rollout rollout,
@@ -100,7 +101,8 @@ public final class RolloutUseCases {
       List<Key> conflicts,
       String waitingFor,
       Names stillRunning,
-      Names restartCandidates) {
+      Names restartCandidates,
+      int unconfirmed) {
     Status(Rollout rollout, boolean needsApproval, boolean mayApprove) {
       this(rollout, rollout.draft().id(), needsApproval, mayApprove);
     }
@@ -116,10 +118,11 @@ public final class RolloutUseCases {
           List.of(),
           "",
           Names.NONE,
-          Names.NONE);
+          Names.NONE,
+          0);
     }
 
-    Status withOutdated(Names outdated) {
+    Status withOutdated(Names outdated, int notReported) {
       return new Status(
           rollout,
           draftId,
@@ -130,11 +133,31 @@ public final class RolloutUseCases {
           conflicts,
           waitingFor,
           outdated,
-          restartCandidates);
+          restartCandidates,
+          notReported);
     }
 
     public static Status of(Rollout rollout) {
       return new Status(rollout, false, false);
+    }
+  }
+
+  /** Whether a revert restarts the instances. */
+  public enum RevertRestarts {
+    /** If the rollout has restarted them. */
+    LIKE_ROLLOUT,
+    ALWAYS,
+    NEVER;
+
+    /** Takes the two flags of a request; throws INVALID_ROLLOUT if both are set. */
+    public static RevertRestarts of(boolean restart, boolean noRestart) {
+      if (restart && noRestart) {
+        throw StepRunner.invalid("specify either restart or noRestart");
+      }
+      if (restart) {
+        return ALWAYS;
+      }
+      return noRestart ? NEVER : LIKE_ROLLOUT;
     }
   }
 
@@ -399,9 +422,8 @@ public final class RolloutUseCases {
                 done.map(one -> one.map(steps.permissions(who.caller())::shown).map(Status::of)));
   }
 
-  /** With {@code restart}, the revert of a rollout with restarts has them too. */
   public CompletionStage<Response<Status>> revert(
-      Requester who, String name, boolean force, boolean restart) {
+      Requester who, String name, boolean force, RevertRestarts restart) {
     return steps
         .take(who, reader -> drafts.createInverse(reader, who, name, force, restart))
         .thenCompose(

@@ -104,15 +104,19 @@ export const abort = rollout => ask(`Abort ${rollout.name}`, 'Abort', data => po
 const stopRestarts = rollout => ask(`Stop the restarts of ${rollout.name}`, 'Stop restarts', data => post(rollout, 'abort', {reason: data.get('reason').trim()}),
   note('No further instance is restarted. The keys keep their values.'), field('Reason (optional)', input('reason')));
 
-export function revert(rollout) {
+export async function revert(rollout) {
+  // The revert does not depend on the plan, which is unknown after a compaction.
+  const restarts = rollout.restart || await api.get(`${pathOf(rollout)}/plan`).then(needsRestart, () => false);
   const overrides = new Overrides(layersOf(rollout));
   overrides.offerEmergency(Boolean(rollout.approver ?? rollout.approvalSkipped) || isOnCall(layersOf(rollout)));
   return ask(`Revert ${rollout.name}`, 'Revert', async data => {
-    const undo = await overrides.send(headers => post(rollout, 'revert', {force: data.has('force'), ...(rollout.restart && !data.has('restart') && {noRestart: true})}, headers));
+    const choice = data.has('restart') ? !rollout.restart && {restart: true} : rollout.restart && {noRestart: true};
+    const undo = await overrides.send(headers => post(rollout, 'revert', {force: data.has('force'), ...choice}, headers));
     location.hash = address('rollout', referenceOf(undo));
   },
   note('The former values are stored at once. Where approval is required, this creates a draft instead.'),
-  rollout.restart && checkbox('restart', 'Restart the instances, one at a time', true),
+  restarts && !rollout.restart && element('p', {class: 'notice warn'}, 'It has changed a property that is read only at startup. An instance that has started since keeps that value until it restarts.'),
+  checkbox('restart', 'Restart the instances, one at a time', restarts),
   checkbox('force', 'Overwrite keys that have changed since the rollout'), overrides.element);
 }
 

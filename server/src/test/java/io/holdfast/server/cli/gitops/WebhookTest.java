@@ -412,6 +412,18 @@ class WebhookTest extends GitOpsFixture {
     assertTrue(failure.getString("detail").startsWith("timed out after 1 s"), failure::encode);
   }
 
+  @Test
+  void nobodyIsAskedToApproveARevertThatSkipsItsApproval() throws Exception {
+    admin("draft create bad --application=night --profile=prod --set=a=hunter").exits(0);
+    admin("rollout start bad").exits(0);
+    requireApproval("night,prod/");
+    set("night", "approval,completed").exits(0);
+    admin("rollout revert bad --emergency " + user("nina", "night", "editor", "*")).exits(5);
+    assertEquals("nina", next("approval").getString("author"));
+    admin("rollout revert bad --emergency -m outage").exits(0);
+    assertEquals("revert-bad", next("completed").getString("draft"));
+  }
+
   private static void assertHeadline(JsonObject data, String end) {
     assertTrue(data.getString("text").contains(end + "\n"), data::encode);
   }

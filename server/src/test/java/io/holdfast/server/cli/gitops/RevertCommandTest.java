@@ -1,0 +1,69 @@
+package io.holdfast.server.cli.gitops;
+
+import io.holdfast.server.cli.admin.ConfigCommand;
+import io.holdfast.server.cli.admin.DraftCommand;
+import io.holdfast.server.cli.admin.RolloutCommand;
+import io.holdfast.server.member.TestCluster;
+import io.holdfast.server.rollout.Reports;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What the command line says about the undo of a change that had no restarts of its own. */
+@Tag("unit")
+@Tag("slow")
+@Timeout(120)
+class RevertCommandTest extends GitOpsFixture {
+  private Reports publish(String application) {
+    Reports reports = new Reports(store, application);
+    String options = "--application=" + application;
+    run(new DraftCommand(), "create", application, options, "--set=header=bad", ROOT).exits(0);
+    run(new RolloutCommand(), "start", application, ROOT).exits(0);
+    long revision = store.get("config/" + application + "/header").orElseThrow().modRevision();
+    List.of("a", "b").forEach(id -> reports.offerExit(id, revision, ""));
+    return reports;
+  }
+
+  @Test
+  void itWaitsForTheReportsAndFailsIfAnInstanceNeedsARestart() throws Exception {
+    Reports reports = publish("kiosk");
+    CompletableFuture<Result> revert =
+        CompletableFuture.supplyAsync(
+            () -> run(new RolloutCommand(), "revert", "kiosk", "--wait", ROOT));
+    TestCluster.awaitTrue("the revert", () -> store.get("config/kiosk/header").isEmpty());
+    long revision = store.put("other", "").revision();
+    reports.offerExit("a", revision, "");
+    reports.offerExit("b", revision, "'restartRequired':['header'],");
+    revert.get().exits(1).says("1 instance waits for a restart", "holdfast rollout restart");
+  }
+
+  @Test
+  void theUndoOfAnEditNamesItsProfileInTheAdvice() {
+    run(new ConfigCommand(), "record-history", "config/", ROOT).exits(0);
+    store.put(
+        "holdfast/schemas/config/booth/@application/1",
+        ("{'holdfastSchema':1,'application':'booth','version':'1','profiles':['prod'],'properties':"
+                + "[{'name':'port','type':'int','javaType':'int','restartRequired':true}]}")
+            .replace('\'', '"'));
+    store.put("config/booth,prod/port", "80");
+    String revision = Long.toString(store.put("config/booth,prod/port", "81").revision());
+    run(new ConfigCommand(), "rollback", "booth", revision, "--undo", ROOT)
+        .exits(0)
+        .says("holdfast rollout restart --application booth --profile prod");
+  }
+
+  @Test
+  void itRestartsTheInstancesOnRequestAndSaysWhenThatHasStopped() {
+    publish("stall");
+    run(new RolloutCommand(), "revert", "stall", "--restart", "--no-restart", ROOT).exits(2);
+    run(new RolloutCommand(), "revert", "stall", "--restart", ROOT)
+        .exits(0)
+        .says("published, restarting instances");
+    run(new RolloutCommand(), "abort", "revert-stall", ROOT).exits(0);
+    run(new RolloutCommand(), "status", "revert-stall", "--wait", ROOT)
+        .exits(1)
+        .says("revert-stall: published, but stopped, and 2 instances wait for a restart");
+  }
+}
