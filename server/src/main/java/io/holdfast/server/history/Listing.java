@@ -196,7 +196,8 @@ final class Listing {
             () -> {
               SortedMap<Octets, StoredValue> after = state.values();
               long start = WorkMeter.heldBytes();
-              entries.forEach((layer, one) -> state.undo(reader.table(), layer, one, keys::add));
+              entries.forEach(
+                  (layer, one) -> state.undo(reader.table(), layer, one, key -> keys.add(key)));
               stateBytes[0] = WorkMeter.heldBytes() - start;
               Plan.Application changes = compare(revision, state.values(), after);
               comparedBytes += held * Math.max(1, changes.profiles().size());

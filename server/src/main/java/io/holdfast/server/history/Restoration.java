@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -88,7 +89,7 @@ final class Restoration {
       return response(back.steps(), back, earlier, reveal);
     }
     // The keys that only later revisions changed stay as they are.
-    SortedMap<Octets, Optional<StoredValue>> writes = new TreeMap<>(back.changes());
+    NavigableMap<Octets, Optional<StoredValue>> writes = new TreeMap<>(back.changes());
     writes
         .keySet()
         .removeIf(key -> since.containsKey(key) && isSame(since.get(key), writes.get(key)));
