@@ -162,6 +162,14 @@ class UndoRestartsTest {
   }
 
   @Test
+  void aLaterRestartDoesNotTakeTheMarkFromTheLatestChange() {
+    reports.offerExit("a", 1, WAITS);
+    publish("other", LAYER + "color");
+    ann.abort(ann.restart(LAYER, Duration.ZERO, true).orElseThrow().name(), "");
+    assertEquals(1, awaitingInList(ann.list(LAYER), "other"));
+  }
+
+  @Test
   void anApplicationsListSaysThatInstancesWaitForASharedLayer() {
     Rollouts admin = Administration.of(root).rollouts();
     reports.offerExit("a", 1, WAITS);
