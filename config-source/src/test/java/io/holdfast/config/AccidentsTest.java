@@ -29,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application does when its store is wiped, restored, emptied or confused with another. */
 @Tag("process")
@@ -147,6 +149,29 @@ class AccidentsTest extends ApplicationWithStore {
     assertEquals(MISSING, passwordOfOneStart());
   }
 
+  /** As when the deadline of a temporary change passes while the store is being restored. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeletionInARestoredStoreIsFollowed(boolean compacted) throws Exception {
+    set("holdfast.config.profile", "prod");
+    connection.put("config/demo,prod/db/password", "canary-2");
+    store.kill();
+    store.backUp();
+    store.restart();
+    advance();
+    connection.put("config/demo/newer-than-the-backup", "1");
+    assertEquals("canary-2", passwordOfOneStart());
+    store.kill();
+    store.restore();
+    if (compacted) {
+      connection.put("config/demo/only-in-the-restored-store", "1");
+      advance();
+      connection.compact(advance());
+    }
+    connection.delete("config/demo,prod/db/password");
+    assertEquals("canary-1", passwordOfOneStart());
+  }
+
   @Test
   void aRestoreNamesThePropertiesAndKeepsThePreviousCache() throws Exception {
     store.kill();
@@ -176,6 +201,7 @@ class AccidentsTest extends ApplicationWithStore {
     }
     assertTrue(text("saved.previous").contains("canary-1"));
     awaitWarning("deleted", "removed: db.password, region");
+    awaitWarning("if the change was an accident", "import --saved-values");
   }
 
   @Test

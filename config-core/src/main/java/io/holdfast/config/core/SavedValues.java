@@ -118,7 +118,7 @@ final class SavedValues {
     write(before, previous(0));
     LOG.log(
         System.Logger.Level.WARNING,
-        "the previous values are kept in {0}; `holdfast import --saved-values` writes them back",
+        "the previous values are kept in {0}; if the change was an accident, and not a revert or another intended deletion, `holdfast import --saved-values` writes them back",
         previous(0));
   }
 

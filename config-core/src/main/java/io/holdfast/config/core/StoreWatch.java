@@ -10,11 +10,8 @@ import io.holdfast.config.core.rollout.OverlayGate;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.Consistency;
 import io.holdfast.driver.HoldfastException;
-import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
-import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.Watch;
 import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
@@ -31,7 +28,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Watches the layers, and shields the application from accidents of the store: it passes on nothing
@@ -106,30 +102,6 @@ final class StoreWatch {
         && settings.storeName().equals(Optional.of(key.value().asUtf8().strip()));
   }
 
-  /** Asks whether a layer had keys in this store when a store was last seen. */
-  private CompletableFuture<Past> past(String layer) {
-    AtomicBoolean hadKeys = new AtomicBoolean();
-    RangeRequest request =
-        RangeRequest.of(KeyRange.prefix(layer))
-            .atRevision(retention.revision())
-            .keysOnly()
-            .consistency(Consistency.LINEARIZABLE);
-    return connection
-        .async()
-        .forEachPage(
-            request,
-            page -> hadKeys.compareAndSet(false, page.stream().anyMatch(retention::isContent)))
-        .thenApply(revision -> hadKeys.get() ? Past.HAD_KEYS : Past.HAD_NONE)
-        .exceptionally(
-            failure ->
-                switch (Failures.known(failure).errorState()) {
-                  case FUTURE_REVISION -> Past.HAD_NONE;
-                  case COMPACTED -> Past.COMPACTED;
-                  default -> throw Failures.known(failure);
-                })
-        .toCompletableFuture();
-  }
-
   /** One watch of the driver. Its fields are guarded by the lock of the outer object. */
   private final class Attempt implements ClusterListener {
     /** A listener must not block, so calls wait here while the store is asked something. */
@@ -198,7 +170,11 @@ final class StoreWatch {
       }
       cluster.prefer();
       Map<String, CompletableFuture<Past>> asked = new HashMap<>();
-      retention.vanishedIn(listing.keyValues()).forEach(layer -> asked.put(layer, past(layer)));
+      retention
+          .vanishedIn(listing.keyValues())
+          .forEach(
+              layer ->
+                  asked.put(layer, new LayerHistory(connection, retention, layer).before(listing)));
       after(
           CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new)),
           () -> {

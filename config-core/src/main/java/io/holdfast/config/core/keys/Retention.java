@@ -26,7 +26,7 @@ import java.util.Set;
  * the application that has survived. Not thread-safe.
  */
 public final class Retention {
-  /** What the store says about a layer at {@link #revision}. */
+  /** What the store says about a layer at {@link #revision}, or earlier if it is empty now. */
   public enum Past {
     HAD_KEYS,
     /** The layer was empty, or the store has not reached that revision. */
@@ -85,6 +85,20 @@ public final class Retention {
         .filter(this::isOfKnownHistory)
         .forEach(key -> layerOf(key).ifPresent(vanished::remove));
     return vanished;
+  }
+
+  /** Whether a listing has no key of a layer that counts as content. */
+  public boolean isEmptyIn(List<KeyValue> listing, String layer) {
+    return !count(listing).containsKey(layer);
+  }
+
+  /** Returns the revision that created the oldest known key of a layer; 0 if that is unknown. */
+  public long firstCreationIn(String layer) {
+    return keysIn(layer, known.keys().values()).stream()
+        .filter(this::isContent)
+        .mapToLong(KeyValue::createRevision)
+        .min()
+        .orElse(0);
   }
 
   /**
