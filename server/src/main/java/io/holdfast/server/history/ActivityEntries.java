@@ -75,6 +75,9 @@ record ActivityEntries(
             .filter(any -> hasPublished(rollout))
             .map(this::ofChange)
             .orElseGet(() -> ActivityEntry.newBuilder().setDetails(detailsOf(rollout)));
+    if (RolloutActivity.isByDeadline(rollout.origin())) {
+      entry.getDetailsBuilder().clearUser();
+    }
     if (!entry.hasApprovalSkipped()) {
       rollout.skipped().ifPresent(skipped -> mark(entry, skipped));
     }

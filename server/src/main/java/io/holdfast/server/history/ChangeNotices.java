@@ -10,6 +10,7 @@ import io.holdfast.server.input.Webhook;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.usecase.Notice;
+import io.holdfast.server.member.usecase.RolloutActivity;
 import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.reserved.CompanionKey;
@@ -136,7 +137,7 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
             told,
             List.of(prefix),
             "",
-            entry.user(),
+            RolloutActivity.isByDeadline(note.origin()) ? "" : entry.user(),
             names,
             note.message(),
             lost ? "the history no longer has the changes up to this revision" : note.origin(),

@@ -12,6 +12,14 @@ import java.util.Optional;
  * ClientWork}.
  */
 public interface RolloutActivity {
+  /** Follows the name of a rollout in the origin of what a deadline has written. */
+  String AT_DEADLINE = "restored automatically at the deadline";
+
+  /** Whether a deadline has made a write. Its user has only started the temporary change. */
+  static boolean isByDeadline(String origin) {
+    return origin.matches("rollout [^,]+, " + AT_DEADLINE);
+  }
+
   /** A span of time that includes both ends; 0 and {@code Long.MAX_VALUE} set no limit. */
   record Period(long sinceMillis, long untilMillis) {
     /** Whether it has a moment in common with another span. */

@@ -4,6 +4,7 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.usecase.RolloutActivity;
 import io.holdfast.server.rollout.Change;
 import io.holdfast.server.rollout.ChangeCodec;
 import io.holdfast.server.rollout.Deadline;
@@ -29,6 +30,21 @@ import java.util.Optional;
 record DeadlineSteps(StepRunner steps, RolloutReader reader) {
   private static final int TITLE_CHARS_MAX = 80;
   private static final int ID_CHARS = 12;
+  private static final String MESSAGE_START = "Deadline of ";
+
+  /** Says that a draft is temporary, or is the revert that a deadline has written. */
+  static Optional<String> markOf(Draft draft) {
+    Deadline deadline = draft.deadline();
+    if (!deadline.exists()) {
+      return Optional.of(RolloutActivity.AT_DEADLINE)
+          .filter(any -> draft.author().isEmpty() && draft.message().startsWith(MESSAGE_START));
+    }
+    return switch (deadline.state()) {
+      case UNPUBLISHED -> Optional.of("temporary for " + deadline.describeDuration());
+      case PENDING, FAILING, RESTORED -> Optional.of("temporary until " + deadline.describeDue());
+      case CANCELLED -> Optional.empty();
+    };
+  }
 
   /** Writes the values, the record of their revert and the end of the deadline in one revision. */
   StepRunner.Attempt<Rollout> restore(Stored stored) {
@@ -86,7 +102,7 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
     Draft draft =
         new Draft(
             id,
-            "Deadline of " + done.title(),
+            MESSAGE_START + done.title(),
             "",
             "",
             now,

@@ -232,7 +232,11 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
     if (event.equals(Webhook.RESTART_FAILED)) {
       return ownWords(AutomaticRestarts.failureOf(rollout).orElseThrow());
     }
-    return FURTHER_EVENTS.contains(event) ? "" : ownWords(rollout.reason());
+    String reason = FURTHER_EVENTS.contains(event) ? "" : ownWords(rollout.reason());
+    return DeadlineSteps.markOf(rollout.draft())
+        .filter(any -> !event.equals(Webhook.ROLLED_BACK))
+        .map(mark -> reason.isEmpty() ? mark : reason + "; " + mark)
+        .orElse(reason);
   }
 
   private static String ownWords(String reason) {

@@ -262,7 +262,8 @@ record StepRunner(
         "rollout "
             + rollout.title()
             + (draft.author().isEmpty() ? "" : ", written by " + draft.author())
-            + (draft.approver().isEmpty() ? "" : ", approved by " + draft.approver());
+            + (draft.approver().isEmpty() ? "" : ", approved by " + draft.approver())
+            + DeadlineSteps.markOf(draft).map(mark -> ", " + mark).orElse("");
     Optional<SkippedApproval> skipped = rollout.skippedApproval();
     String message =
         Stream.of(

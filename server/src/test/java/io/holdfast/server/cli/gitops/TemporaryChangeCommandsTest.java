@@ -1,8 +1,11 @@
 package io.holdfast.server.cli.gitops;
 
+import static io.holdfast.server.member.TestCluster.awaitTrue;
+
 import io.holdfast.server.cli.admin.ConfigCommand;
 import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
+import io.holdfast.server.cli.application.ActivityCommand;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +33,27 @@ class TemporaryChangeCommandsTest extends GitOpsFixture {
         .exits(0)
         .says("deadline cancelled (by ann, approved by root)");
     show().says("DEBUG").omits("temporary");
+  }
+
+  @Test
+  void theActivityNamesTheDeadlineAndNoUserForItsRestore() throws Exception {
+    run(
+            new DraftCommand(),
+            "create",
+            "brief",
+            "--application=brief",
+            "--prefix=" + prefix,
+            "--set=a=1",
+            "--for=1s",
+            ROOT)
+        .exits(0);
+    run(new RolloutCommand(), "start", "brief", ROOT).exits(0);
+    awaitTrue("the restore", () -> store.get(prefix + "brief/a").isEmpty());
+    run(new ActivityCommand(), ROOT)
+        .exits(0)
+        .says("rollout brief, written by root, temporary until 2")
+        .says("rollout revert-brief, restored automatically at the deadline")
+        .omits("revert-brief completed  by");
   }
 
   private Result create(String duration, String user) {

@@ -375,6 +375,20 @@ class WebhookTest extends GitOpsFixture {
   }
 
   @Test
+  void aTeamHearsThatAChangeIsTemporaryAndThatItsDeadlineHasCome() throws Exception {
+    set("brief", "changed,completed").exits(0);
+    admin("draft create brief --application=brief --profile=prod --set=a=1 --for=1s").exits(0);
+    admin("rollout start brief").exits(0);
+    for (String expected : List.of("temporary until 2", "restored automatically at the deadline")) {
+      for (String event : List.of("changed", "completed")) {
+        String text = next(event).getString("text");
+        assertTrue(text.contains(expected), text);
+        assertEquals(expected.startsWith("temporary"), text.contains("Author"), text);
+      }
+    }
+  }
+
+  @Test
   void aTeamHearsOfADeadlineThatIsCancelledWithoutApproval() throws Exception {
     requireApproval("debug,prod/");
     set("debug", "approval-skipped").exits(0);
