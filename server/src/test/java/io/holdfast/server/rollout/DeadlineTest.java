@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan.Options;
 import io.holdfast.driver.rollout.ApprovalRule;
@@ -26,8 +27,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -318,6 +321,20 @@ class DeadlineTest {
     teams.as("ann").put("config/" + name + ",dev/x", "4");
     afterAnHour("restored");
     assertEquals("x: 1\ny: 3\n", valueOf(prod + "app.yaml"));
+  }
+
+  @Test
+  void writesThatOvertakeEachOtherBeforeADeadlineAllSucceed() {
+    teams.protect(prod);
+    publish(KeyChange.put(prod + "level", "DEBUG"));
+    Connection editor = teams.as("ann");
+    String shared = "config/application/" + name + "-";
+    IntStream.range(0, 20)
+        .mapToObj(
+            number -> editor.async().put(PutRequest.of(shared + number, "1")).toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
+    assertEquals("1", valueOf(shared + 19));
   }
 
   private static List<String> notesOnDeadlines(String draft) {
