@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.usecase;
 
 import com.google.common.base.Suppliers;
+import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
@@ -199,9 +200,7 @@ final class AwaitedRestarts {
 
   /** An instance can report a property in another spelling, and without its profile. */
   private static String comparable(String property) {
-    String plain =
-        property.startsWith("%") ? property.substring(property.indexOf('.') + 1) : property;
-    return SEPARATORS.matcher(plain).replaceAll("").toLowerCase(Locale.ROOT);
+    return SEPARATORS.matcher(ProfileNames.plain(property)).replaceAll("").toLowerCase(Locale.ROOT);
   }
 
   private List<String> namesOf(Rollout rollout, List<Outdated> reported) {
