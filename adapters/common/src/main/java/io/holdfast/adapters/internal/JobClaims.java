@@ -10,6 +10,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.RangeRequest;
+import io.holdfast.driver.RangeResult;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.shared.internal.InstanceName;
 import io.holdfast.driver.shared.internal.OpenRecipes;
@@ -18,6 +19,10 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
@@ -112,10 +117,15 @@ public final class JobClaims {
     Bytes key = Bytes.utf8(key(job));
     RangeRequest read = RangeRequest.of(KeyRange.single(key)).consistency(Consistency.LINEARIZABLE);
     Optional<HoldfastException> unknownOutcome = Optional.empty();
+    Optional<HoldfastException> lastFailure = Optional.empty();
     int failures = 0;
     while (true) {
       try {
-        Optional<KeyValue> stored = connection.range(read).keyValues().stream().findFirst();
+        RangeResult found =
+            lastFailure.isEmpty() || unknownOutcome.isPresent() || retryUntil.equals(Instant.MAX)
+                ? connection.range(read)
+                : readAgain(read, retryUntil, lastFailure.get());
+        Optional<KeyValue> stored = found.keyValues().stream().findFirst();
         Optional<Claim> current = stored.map(JobClaims::decode);
         if (current.equals(Optional.of(wanted))) {
           // An earlier attempt succeeded, but its response was lost.
@@ -134,6 +144,7 @@ public final class JobClaims {
           return Optional.of(wanted);
         }
       } catch (HoldfastException failure) {
+        lastFailure = Optional.of(failure);
         if (failure.outcomeUnknown()) {
           unknownOutcome = Optional.of(failure);
         }
@@ -142,6 +153,25 @@ public final class JobClaims {
           throw unknownOutcome.orElse(failure);
         }
       }
+    }
+  }
+
+  /** Gives up at the limit, because a scheduler drops the runs that are due while it waits. */
+  private RangeResult readAgain(RangeRequest read, Instant limit, HoldfastException earlier) {
+    Future<RangeResult> result = connection.async().range(read).toCompletableFuture();
+    try {
+      long nanos = TimeUnit.NANOSECONDS.convert(Duration.between(Instant.now(), limit));
+      return result.get(nanos, TimeUnit.NANOSECONDS);
+    } catch (ExecutionException failed) {
+      if (failed.getCause() instanceof HoldfastException failure) {
+        throw failure;
+      }
+      throw new IllegalStateException(failed.getCause());
+    } catch (TimeoutException late) {
+      throw earlier;
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      throw earlier;
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.AsyncConnection;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.ErrorState;
@@ -27,6 +28,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ShedLock's own provider tests, and failures of the store. */
@@ -122,11 +125,7 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
           }
           return result;
         };
-    return new HoldfastLockProvider(
-        (Connection)
-            Proxy.newProxyInstance(
-                Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, handler),
-        "locks/");
+    return new HoldfastLockProvider(proxy(Connection.class, handler), "locks/");
   }
 
   @Test
@@ -167,6 +166,33 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
         provider
             .lock(lockConfig(LOCK_NAME1, Duration.ofHours(1), Duration.ofHours(1)))
             .isPresent());
+  }
+
+  @Test
+  @Timeout(60)
+  void aRetryDoesNotWaitBeyondLockAtLeastFor() {
+    AtomicInteger reads = new AtomicInteger();
+    AsyncConnection silent =
+        proxy(AsyncConnection.class, (proxy, method, arguments) -> new CompletableFuture<>());
+    Connection unreachable =
+        proxy(
+            Connection.class,
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("range")) {
+                reads.incrementAndGet();
+                throw new HoldfastException(ErrorState.TIMED_OUT, "timed out");
+              }
+              return method.getName().equals("async") ? silent : method.invoke(store, arguments);
+            });
+    LockProvider provider = new HoldfastLockProvider(unreachable, "locks/");
+    LockConfiguration tick = lockConfig("waiting", Duration.ofMinutes(1), Duration.ofSeconds(1));
+    String message = assertThrows(LockException.class, () -> provider.lock(tick)).getMessage();
+    assertEquals("cannot acquire the lock waiting: timed out", message);
+    assertEquals(1, reads.get(), "a blocking read waits for the whole request timeout");
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   @Test
