@@ -11,6 +11,7 @@ import io.holdfast.config.core.status.StoreStatus;
 import io.holdfast.formats.rollout.Evidence;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs the {@link ChangeLoop} of an application on its threads, and passes the outcome on: to the
@@ -36,6 +38,9 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
 
   /** New rejections by target. While observers are busy, a later one replaces an earlier one. */
   private final Map<String, Rejected> unnotified = new ConcurrentHashMap<>();
+
+  /** By property, why the application uses only a part of the present value, if it does. */
+  private final Map<String, Supplier<Optional<String>>> partialUses = new ConcurrentHashMap<>();
 
   private volatile Outcome outcome = Outcome.APPLIED;
 
@@ -116,6 +121,10 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
     for (LiveStore store : stores()) {
       next = next.withKeys(store.problems());
     }
+    // Not for the start, whose thread would count as code that reads the values only once.
+    if (loop.isPresent()) {
+      next = next.withKeys(partlyApplied());
+    }
     long revision = after.revision();
     Map<String, String> known = outcome.rejected();
     next.rejected()
@@ -132,6 +141,26 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
         store.saveIfLive(after.of(store));
       }
     }
+  }
+
+  private Map<String, String> partlyApplied() {
+    Map<String, String> reasons = new HashMap<>();
+    partialUses.forEach(
+        (property, problem) ->
+            problem
+                .get()
+                .ifPresent(reason -> reasons.put(Outcome.partlyApplied(property), reason)));
+    return reasons;
+  }
+
+  /**
+   * Reports a property as rejected while the application leaves out invalid parts of its value.
+   *
+   * @param problem is asked after each change; what follows a colon in it is not published
+   */
+  public final void reportPartialUse(String property, Supplier<Optional<String>> problem) {
+    partialUses.put(property, problem);
+    applier.accept(Change.none(0));
   }
 
   /** Takes the outcome back, because its part of the application no longer follows the stores. */

@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -53,6 +55,9 @@ public class Following implements ApplicationStatus {
 
   /** How many startup events have not reached their last observer. */
   private final AtomicInteger startups = new AtomicInteger(1);
+
+  /** Kept for the start, before which the stores are not known. */
+  private final Map<String, Supplier<Optional<String>>> partialUses = new ConcurrentHashMap<>();
 
   private final AtomicBoolean stopped = new AtomicBoolean();
 
@@ -137,6 +142,7 @@ public class Following implements ApplicationStatus {
           .forEach(type -> LiveClass.of(type).points().forEach(point -> values.add(point, type)));
     }
     BeanCatalog catalog = new BeanCatalog(container, injected, collectsBeans);
+    partialUses.forEach(stores.get()::reportPartialUse);
     stores
         .get()
         .follow(
@@ -157,6 +163,12 @@ public class Following implements ApplicationStatus {
     if (OptionalDependencies.hasMicrometer()) {
       removeMetrics = StoreMetrics.add(this);
     }
+  }
+
+  /** Reports a property as rejected while the supplier has a reason why it is used only in part. */
+  public void reportPartialUse(String property, Supplier<Optional<String>> problem) {
+    partialUses.put(property, problem);
+    stores.ifPresent(followed -> followed.reportPartialUse(property, problem));
   }
 
   /** The last observer of a startup event has run. */

@@ -40,6 +40,9 @@ public interface FollowedStores extends ApplicationStatus {
    */
   void follow(Follower follower, List<Config> ofModules, Executor changes, Executor observers);
 
+  /** Reports a property as rejected while the supplier has a reason why it is used only in part. */
+  void reportPartialUse(String property, Supplier<Optional<String>> problem);
+
   /** The last startup observer has run. */
   void startupEnded();
 

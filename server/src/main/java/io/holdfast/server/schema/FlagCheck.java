@@ -211,7 +211,8 @@ public final class FlagCheck {
       }
       return problems.stream()
           .limit(Finding.COUNT_MAX)
-          .map(problem -> Finding.violation(key, FlagDocument.PROPERTY, problem))
+          .map(
+              problem -> new Finding(key, FlagDocument.PROPERTY, problem, true, Finding.Topic.FLAG))
           .toList();
     }
 

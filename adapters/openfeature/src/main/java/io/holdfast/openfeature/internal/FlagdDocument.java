@@ -1,6 +1,7 @@
 package io.holdfast.openfeature.internal;
 
 import io.holdfast.openfeature.FlagDefinitions;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -18,6 +19,16 @@ public record FlagdDocument(FlagDefinitions definitions) {
     @Override
     public FlagDefinitions get() {
       return document.get().definitions();
+    }
+  }
+
+  /** Says why the definitions in effect lack some flags, for the instance's report. */
+  record Problem(Supplier<FlagDefinitions> definitions) implements Supplier<Optional<String>> {
+    @Override
+    public Optional<String> get() {
+      return definitions.get().problems().stream()
+          .findFirst()
+          .map(first -> "some feature flags are invalid: " + first);
     }
   }
 

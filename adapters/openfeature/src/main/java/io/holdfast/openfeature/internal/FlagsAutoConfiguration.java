@@ -2,7 +2,9 @@ package io.holdfast.openfeature.internal;
 
 import io.holdfast.config.Live;
 import io.holdfast.openfeature.HoldfastProvider;
+import io.holdfast.spring.HoldfastConfig;
 import io.holdfast.spring.LiveValue;
+import io.holdfast.spring.internal.boot.SpringStore;
 import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -29,9 +31,16 @@ final class FlagsAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  HoldfastProvider holdfastFeatureProvider(ObjectProvider<Source> source, Environment environment) {
+  HoldfastProvider holdfastFeatureProvider(
+      ObjectProvider<Source> source,
+      Environment environment,
+      ObjectProvider<HoldfastConfig> config) {
+    FlagdDocument.Current current =
+        new FlagdDocument.Current(FlagdDocument.first(source::getObject).document());
+    if (config.getIfUnique() instanceof SpringStore store) {
+      store.reportPartialUse("flagd", new FlagdDocument.Problem(current));
+    }
     return new HoldfastProvider(
-        new FlagdDocument.Current(FlagdDocument.first(source::getObject).document()),
-        name -> Optional.ofNullable(environment.getProperty(name)));
+        current, name -> Optional.ofNullable(environment.getProperty(name)));
   }
 }

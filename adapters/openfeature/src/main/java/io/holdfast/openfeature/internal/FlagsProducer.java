@@ -2,6 +2,7 @@ package io.holdfast.openfeature.internal;
 
 import io.holdfast.config.Live;
 import io.holdfast.config.LiveConfig;
+import io.holdfast.config.inject.Following;
 import io.holdfast.openfeature.HoldfastProvider;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.event.Observes;
@@ -24,9 +25,11 @@ class FlagsProducer {
 
   @Produces
   @Singleton
-  HoldfastProvider provider(Instance<FlagdDocument.Current> definitions, Config config) {
-    return new HoldfastProvider(
-        FlagdDocument.first(definitions::get), name -> config.getOptionalValue(name, String.class));
+  HoldfastProvider provider(
+      Instance<FlagdDocument.Current> definitions, Config config, Following following) {
+    FlagdDocument.Current current = FlagdDocument.first(definitions::get);
+    following.reportPartialUse("flagd", new FlagdDocument.Problem(current));
+    return new HoldfastProvider(current, name -> config.getOptionalValue(name, String.class));
   }
 
   /** Creates the provider, so that it has definitions to keep when an invalid change arrives. */

@@ -48,6 +48,11 @@ public record Outcome(
     this(rejected, rejected, restartRequired, complete, startable);
   }
 
+  /** The target of a property of whose value the application uses only the valid parts. */
+  public static String partlyApplied(String property) {
+    return property + " (partly applied)";
+  }
+
   /** This outcome, with further rejections that do not concern beans and can be published. */
   public Outcome with(Map<String, String> problems) {
     return with(problems, UnaryOperator.identity());

@@ -97,11 +97,14 @@ final class StateSurvey {
                     .toList()));
   }
 
-  /** In two cases, the value that the application gets is not the one in the store. */
+  /** In three cases, the value that the application gets is not the one in the store. */
   private static Evidence evidenceOf(
       String name, ConfigSnapshot snapshot, Outcome outcome, Function<String, Evidence> examiner) {
     if (snapshot.differsIn(name, snapshot.stored())) {
       return new Evidence(name, State.OVERRIDDEN, "a rollout");
+    }
+    if (outcome.rejected().containsKey(Outcome.partlyApplied(name))) {
+      return new Evidence(name, State.REJECTED, Outcome.partlyApplied(name));
     }
     String key = snapshot.property(name).orElseThrow().key();
     return outcome.rejected().containsKey(key)

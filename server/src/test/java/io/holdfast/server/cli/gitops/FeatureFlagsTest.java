@@ -129,6 +129,15 @@ class FeatureFlagsTest extends GitOpsFixture {
   }
 
   @Test
+  void anOverrideNamesTheInvalidFlag() {
+    withNotes(
+            () ->
+                run(new PutCommand(), "--override-schema", "config/forced/flagd", withTypo(), ROOT))
+        .exits(0)
+        .says("accepted, but invalid flag express-checkout");
+  }
+
+  @Test
   void aRuleThatCannotWorkGetsAWarning() throws IOException {
     String negative = flags(10).replaceFirst("10]", "-10]");
     String warning = "flag express-checkout: fractional counts a negative weight as 0";

@@ -147,6 +147,11 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
     return updater;
   }
 
+  /** Reports a property as rejected while the supplier has a reason why it is used only in part. */
+  public void reportPartialUse(String property, Supplier<Optional<String>> problem) {
+    applier.reportPartialUse(property, problem);
+  }
+
   public ApplicationStatus applicationStatus() {
     return applier;
   }

@@ -190,8 +190,10 @@ class QuarkusGuidesIT {
     BooleanSupplier express = () -> get("/checkout?id=al&email=al@example.com").equals("express");
     staying.await("DISABLED; starting without it");
     assertFalse(express.getAsBoolean());
+    await(() -> send("/q/health").body().contains("1 rejected"));
     store.put("config/orders/flagd", definitions);
     await(express);
+    await(() -> !send("/q/health").body().contains("1 rejected"));
     store.put("config/orders/flagd", definitions.replace(": \"off\"", ": \"of\""));
     // This instance has never evaluated a flag.
     leaving.await("invalid flag express-checkout: defaultVariant must be");

@@ -25,10 +25,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -161,19 +163,35 @@ class SpringGuidesIT {
               "spring.config.import=holdfast:" + url,
               "spring.application.name=late",
               "holdfast.config.publish-schema=true",
+              "holdfast.config.report=true",
               "holdfast.discovery.register=false")) {
         HoldfastProvider provider = late.getBean(HoldfastProvider.class);
         BooleanSupplier express =
             () -> provider.getBooleanEvaluation("express-checkout", false, staff).getValue();
         assertEquals(3, provider.getIntegerEvaluation("size", 0, staff).getValue());
         assertFalse(express.getAsBoolean());
+        HoldfastConfig config = late.getBean(HoldfastConfig.class);
+        await("the report", () -> reports(forced).contains("flagd (partly applied)"));
+        assertEquals(
+            Map.of(
+                "flagd (partly applied)",
+                "some feature flags are invalid; the instance's log has the details"),
+            config.rejected());
         forced.put("config/late/flagd", invalid.replace("OFF", "ENABLED"));
         await("the correction", express);
+        await("the end of the rejection", () -> config.rejected().isEmpty());
+        assertEquals(Set.of(), config.restartRequired());
         await("the schema", () -> properties(forced).anyMatch(one -> one.declared().isPresent()));
         forced.put("config/late/features/fast", "true");
         assertTrue(properties(forced).noneMatch(ApplicationProperties.Property::unknown));
       }
     }
+  }
+
+  private static String reports(Connection store) {
+    return store.range(KeyRange.prefix("holdfast/instances/late/")).keyValues().stream()
+        .map(one -> one.value().asUtf8())
+        .collect(Collectors.joining());
   }
 
   private static Stream<ApplicationProperties.Property> properties(Connection store) {
