@@ -108,6 +108,8 @@ class SameRightsTest {
           "/api/v1/preview",
           // ApproversTest covers the list of layers.
           "/api/v1/layers",
+          // UndoRestartsTest covers who may restart instances.
+          "/api/v1/restarts",
           // InstanceStatesTest covers the list of instances.
           "/api/v1/instances",
           // ConsoleRoutesTest covers edits of properties.
