@@ -1,6 +1,7 @@
 package io.holdfast.driver.admin;
 
 import io.holdfast.driver.rollout.Deadline;
+import io.holdfast.driver.shared.internal.ExtendedList;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,24 +11,30 @@ import java.util.Optional;
  * @param layers the layers, highest priority first
  * @param unreadableLayers the layers that are omitted because the user may not read them
  * @param versions the IDs of the schemas in effect
- * @param deadlines of the temporary changes in these layers that are not undone yet
  */
 public record ApplicationProperties(
     long revision,
     List<String> layers,
     List<String> unreadableLayers,
     List<String> versions,
-    List<Property> properties,
-    List<Deadline> deadlines) {
+    List<Property> properties) {
 
-  /** Creates one without temporary changes. */
+  private record Pending(List<Deadline> deadlines) {}
+
+  /** Creates one with its {@link #deadlines}. */
   public ApplicationProperties(
       long revision,
       List<String> layers,
       List<String> unreadableLayers,
       List<String> versions,
-      List<Property> properties) {
-    this(revision, layers, unreadableLayers, versions, properties, List.of());
+      List<Property> properties,
+      List<Deadline> deadlines) {
+    this(
+        revision,
+        ExtendedList.of(layers, new Pending(List.copyOf(deadlines))),
+        unreadableLayers,
+        versions,
+        properties);
   }
 
   /**
@@ -65,10 +72,19 @@ public record ApplicationProperties(
   }
 
   public ApplicationProperties {
-    layers = List.copyOf(layers);
+    layers = ExtendedList.copyOf(layers);
     unreadableLayers = List.copyOf(unreadableLayers);
     versions = List.copyOf(versions);
     properties = List.copyOf(properties);
-    deadlines = List.copyOf(deadlines);
+  }
+
+  /**
+   * Returns the deadlines of the temporary changes in these layers that are not undone yet. They
+   * are not part of {@code equals}.
+   */
+  public List<Deadline> deadlines() {
+    return ExtendedList.extensionOf(layers, Pending.class)
+        .map(Pending::deadlines)
+        .orElse(List.of());
   }
 }

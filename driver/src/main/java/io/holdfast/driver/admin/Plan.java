@@ -1,6 +1,8 @@
 package io.holdfast.driver.admin;
 
+import io.holdfast.driver.shared.internal.ExtendedList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -50,7 +52,25 @@ public record Plan(
    *
    * @param profiles later ones take precedence; empty if none is active
    */
-  public record Profile(List<String> profiles, List<Change> changes) {}
+  public record Profile(List<String> profiles, List<Change> changes) {
+    private record Flags(Map<String, List<FlagChange>> byProperty) {}
+
+    /** Creates one with its {@link #flags}. */
+    public Profile(
+        List<String> profiles, List<Change> changes, Map<String, List<FlagChange>> flags) {
+      this(
+          profiles,
+          flags.isEmpty() ? changes : ExtendedList.of(changes, new Flags(Map.copyOf(flags))));
+    }
+
+    /**
+     * Returns what differs in the feature flags, by the name of each changed property that defines
+     * some and is not masked. The list is empty if only the formatting changes.
+     */
+    public Map<String, List<FlagChange>> flags() {
+      return ExtendedList.extensionOf(changes, Flags.class).map(Flags::byProperty).orElse(Map.of());
+    }
+  }
 
   /**
    * One property.
@@ -58,8 +78,6 @@ public record Plan(
    * @param before empty for a new property
    * @param after empty for a removed property
    * @param problem why the application would reject the result
-   * @param flags present for the definitions of feature flags, unless they are masked; an empty
-   *     list if only their formatting changes
    */
   public record Change(
       String name,
@@ -67,19 +85,7 @@ public record Plan(
       Optional<Value> after,
       boolean secret,
       boolean restartRequired,
-      Optional<String> problem,
-      Optional<List<FlagChange>> flags) {
-    /** Creates the change of a property that defines no feature flags. */
-    public Change(
-        String name,
-        Optional<Value> before,
-        Optional<Value> after,
-        boolean secret,
-        boolean restartRequired,
-        Optional<String> problem) {
-      this(name, before, after, secret, restartRequired, problem, Optional.empty());
-    }
-
+      Optional<String> problem) {
     /** Plans are grouped by their changes, which mostly differ in the name. */
     @Override
     public int hashCode() {

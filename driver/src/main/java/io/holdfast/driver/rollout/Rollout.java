@@ -1,6 +1,7 @@
 package io.holdfast.driver.rollout;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.shared.internal.ExtendedList;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -84,7 +85,6 @@ public record Rollout(
    * @param author empty without authentication
    * @param needsApproval whether it cannot start yet for that reason; false in a listing
    * @param rejection present from a rejection until the next approval
-   * @param deadline present for a temporary change
    */
   public record Content(
       String id,
@@ -96,9 +96,8 @@ public record Rollout(
       List<String> layers,
       Optional<String> approver,
       boolean needsApproval,
-      Optional<Rejection> rejection,
-      Optional<Deadline> deadline) {
-    /** Creates one without a deadline. */
+      Optional<Rejection> rejection) {
+    /** Creates one with its {@link #deadline}. */
     public Content(
         String id,
         String target,
@@ -109,7 +108,8 @@ public record Rollout(
         List<String> layers,
         Optional<String> approver,
         boolean needsApproval,
-        Optional<Rejection> rejection) {
+        Optional<Rejection> rejection,
+        Optional<Deadline> deadline) {
       this(
           id,
           target,
@@ -117,11 +117,10 @@ public record Rollout(
           author,
           created,
           keys,
-          layers,
+          deadline.map(one -> ExtendedList.of(layers, one)).orElse(layers),
           approver,
           needsApproval,
-          rejection,
-          Optional.empty());
+          rejection);
     }
 
     /** Creates one that is not rejected. */
@@ -147,6 +146,11 @@ public record Rollout(
           needsApproval,
           Optional.empty());
     }
+
+    /** Returns the deadline of a temporary change. It is not part of {@code equals}. */
+    public Optional<Deadline> deadline() {
+      return ExtendedList.extensionOf(layers, Deadline.class);
+    }
   }
 
   /** Who has rejected a draft, why and when. */
@@ -166,7 +170,6 @@ public record Rollout(
    * @param baked of the current stage
    * @param chosen the number of instances that all stages so far have chosen
    * @param reason why it was rolled back, or who promoted it early
-   * @param approvalSkipped present if it was started or promoted without a required approval
    */
   public record Run(
       List<Stage> stages,
@@ -179,9 +182,8 @@ public record Rollout(
       Optional<Instant> ended,
       Optional<String> reason,
       boolean restart,
-      boolean requireTried,
-      Optional<Skip> approvalSkipped) {
-    /** Creates one that has skipped no approval. */
+      boolean requireTried) {
+    /** Creates one with {@link #approvalSkipped}. */
     public Run(
         List<Stage> stages,
         int stage,
@@ -193,9 +195,10 @@ public record Rollout(
         Optional<Instant> ended,
         Optional<String> reason,
         boolean restart,
-        boolean requireTried) {
+        boolean requireTried,
+        Optional<Skip> approvalSkipped) {
       this(
-          stages,
+          approvalSkipped.map(one -> ExtendedList.of(stages, one)).orElse(stages),
           stage,
           phase,
           baked,
@@ -205,8 +208,7 @@ public record Rollout(
           ended,
           reason,
           restart,
-          requireTried,
-          Optional.empty());
+          requireTried);
     }
 
     /** Creates one without the options of {@link Plan}. */
@@ -222,12 +224,20 @@ public record Rollout(
         Optional<String> reason) {
       this(stages, stage, phase, baked, chosen, startedBy, started, ended, reason, false, false);
     }
+
+    /**
+     * Returns who has started or promoted it without a required approval. It is not part of {@code
+     * equals}.
+     */
+    public Optional<Skip> approvalSkipped() {
+      return ExtendedList.extensionOf(stages, Skip.class);
+    }
   }
 
   /**
    * What the chosen instances have reported. While a rollout is in progress, only {@link
    * Rollouts#get} has it. Property names require read permission on the changed layers, and on the
-   * instances' reports or layers.
+   * instances' reports or layers. Only the components are part of {@code equals}.
    *
    * @param waitingFor while it is in progress or still restarts instances: for people, such as "a
    *     report from shop-1"
@@ -239,12 +249,6 @@ public record Rollout(
    *     and still run, although it was rolled back
    * @param restartCandidates only from {@link Rollouts#get}, while a stage waits for another
    *     instance to start: those that match it and run without the change
-   * @param awaitingRestart once it has completed: the instances of its layers that get the stored
-   *     values only when they restart. In a list, an environment's earlier rollouts have only those
-   *     that wait for their own changes
-   * @param restarting whether it has ended, but the leader still restarts instances for it
-   * @param unconfirmed only from {@link Rollouts#get}, once it has completed: how many instances
-   *     have not reported yet that they have applied its revision
    */
   public record Findings(
       Optional<String> waitingFor,
@@ -252,32 +256,31 @@ public record Rollout(
       Names unread,
       Names withoutEvidence,
       Names stillRunning,
-      Names restartCandidates,
-      Names awaitingRestart,
-      boolean restarting,
-      int unconfirmed) {
+      Names restartCandidates) {
+    private record AfterEnd(Names awaitingRestart, boolean restarting, int unconfirmed) {}
+
     /** Those of a draft, and all that a store of an earlier release returns. */
     public static final Findings NONE =
         new Findings(Optional.empty(), List.of(), Names.NONE, Names.NONE, Names.NONE);
 
-    /** Creates one without restarts after its end. */
+    /** Creates one with {@link #awaitingRestart}, {@link #restarting} and {@link #unconfirmed}. */
     public Findings(
         Optional<String> waitingFor,
         List<Evidence> evidence,
         Names unread,
         Names withoutEvidence,
         Names stillRunning,
-        Names restartCandidates) {
+        Names restartCandidates,
+        Names awaitingRestart,
+        boolean restarting,
+        int unconfirmed) {
       this(
           waitingFor,
-          evidence,
+          ExtendedList.of(evidence, new AfterEnd(awaitingRestart, restarting, unconfirmed)),
           unread,
           withoutEvidence,
           stillRunning,
-          restartCandidates,
-          Names.NONE,
-          false,
-          0);
+          restartCandidates);
     }
 
     /** Creates one without candidates for a restart. */
@@ -288,6 +291,33 @@ public record Rollout(
         Names withoutEvidence,
         Names stillRunning) {
       this(waitingFor, evidence, unread, withoutEvidence, stillRunning, Names.NONE);
+    }
+
+    /**
+     * Returns the instances of a completed rollout's layers that get the stored values only when
+     * they restart. In a list, an environment's earlier rollouts have only those that wait for
+     * their own changes.
+     */
+    public Names awaitingRestart() {
+      return afterEnd().awaitingRestart();
+    }
+
+    /** Returns whether the rollout has ended, but the leader still restarts instances for it. */
+    public boolean restarting() {
+      return afterEnd().restarting();
+    }
+
+    /**
+     * Returns how many instances have not reported yet that they have applied a completed rollout.
+     * Only {@link Rollouts#get} counts them.
+     */
+    public int unconfirmed() {
+      return afterEnd().unconfirmed();
+    }
+
+    private AfterEnd afterEnd() {
+      return ExtendedList.extensionOf(evidence, AfterEnd.class)
+          .orElseGet(() -> new AfterEnd(Names.NONE, false, 0));
     }
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.server.cli.plan;
 
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.shared.internal.JsonText;
+import java.util.List;
 import java.util.Map;
 
 /** A plan as maps and lists, for {@link JsonText}. */
@@ -27,10 +28,11 @@ public final class PlanJson {
   public static Map<String, Object> of(Plan.Profile profile) {
     return JsonText.object(
         "profiles", profile.profiles(),
-        "changes", profile.changes().stream().map(PlanJson::of).toList());
+        "changes", profile.changes().stream().map(one -> of(one, profile.flags())).toList());
   }
 
-  private static Map<String, Object> of(Plan.Change change) {
+  private static Map<String, Object> of(
+      Plan.Change change, Map<String, List<Plan.FlagChange>> flags) {
     Map<String, Object> json =
         JsonText.object(
             "name", change.name(),
@@ -39,7 +41,9 @@ public final class PlanJson {
             "secret", change.secret(),
             "restart_required", change.restartRequired(),
             "problem", change.problem().orElse(null));
-    change.flags().ifPresent(all -> json.put("flags", all.stream().map(PlanJson::of).toList()));
+    if (flags.containsKey(change.name())) {
+      json.put("flags", flags.get(change.name()).stream().map(PlanJson::of).toList());
+    }
     return json;
   }
 

@@ -6,6 +6,7 @@ import io.holdfast.server.cli.TerminalText;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,22 +65,33 @@ public final class PlanText {
 
   private static String changes(
       List<Plan.Application> applications, Predicate<List<Plan.FlagChange>> listedBelow) {
+    Map<Plan.Change, List<Plan.FlagChange>> flagChanges = flagChanges(applications);
     StringBuilder text = new StringBuilder();
     for (Group group : groups(applications)) {
       text.append(TerminalText.line(group.heading())).append(":\n");
       for (Plan.Change change : group.changes()) {
-        text.append(TerminalText.line(line(change))).append('\n');
-        change
-            .flags()
-            .ifPresent(
-                flags ->
-                    text.append(
-                        listedBelow.test(flags)
-                            ? "      (listed below)\n"
-                            : flags(flags, "      ")));
+        List<Plan.FlagChange> flags = flagChanges.get(change);
+        text.append(TerminalText.line(line(change, flags != null))).append('\n');
+        if (flags != null) {
+          text.append(listedBelow.test(flags) ? "      (listed below)\n" : flags(flags, "      "));
+        }
       }
     }
     return text.toString();
+  }
+
+  private static Map<Plan.Change, List<Plan.FlagChange>> flagChanges(
+      List<Plan.Application> applications) {
+    Map<Plan.Change, List<Plan.FlagChange>> all = new HashMap<>();
+    for (Plan.Application application : applications) {
+      for (Plan.Profile profile : application.profiles()) {
+        Map<String, List<Plan.FlagChange>> flags = profile.flags();
+        profile.changes().stream()
+            .filter(change -> flags.containsKey(change.name()))
+            .forEach(change -> all.put(change, flags.get(change.name())));
+      }
+    }
+    return all;
   }
 
   /** Misspelled applications, problems other than those of changed properties, and notes. */
@@ -150,7 +162,7 @@ public final class PlanText {
     return general ? "in all profiles" + (list.isEmpty() ? "" : " except " + list) : "in " + list;
   }
 
-  private static String line(Plan.Change change) {
+  private static String line(Plan.Change change, boolean definesFlags) {
     Optional<Plan.Value> before = change.before();
     Optional<Plan.Value> after = change.after();
     Plan.Value last = (after.isPresent() ? after : before).orElseThrow();
@@ -159,7 +171,7 @@ public final class PlanText {
     line.append(both ? "  ~ " : after.isPresent() ? "  + " : "  - ")
         .append(change.name())
         .append(": ");
-    if (change.flags().isPresent()) {
+    if (definesFlags) {
       line.append("feature flags");
     } else {
       line.append(both ? value(before.get()) + " -> " : "").append(value(last));

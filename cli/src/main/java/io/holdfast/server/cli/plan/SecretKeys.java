@@ -11,7 +11,9 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.layers.Layers;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -113,13 +115,7 @@ public final class SecretKeys {
     List<Plan.Application> applications = new ArrayList<>();
     for (Plan.Application one : plan.applications()) {
       List<Plan.Profile> profiles =
-          one.profiles().stream()
-              .map(
-                  profile ->
-                      new Plan.Profile(
-                          profile.profiles(),
-                          profile.changes().stream().map(change -> masking(change, keys)).toList()))
-              .toList();
+          one.profiles().stream().map(profile -> masking(profile, keys)).toList();
       applications.add(
           new Plan.Application(
               one.prefix(), one.application(), one.suggestion(), profiles, one.problems()));
@@ -127,8 +123,23 @@ public final class SecretKeys {
     return new Plan(plan.revision(), applications, plan.notes(), plan.schemaFree());
   }
 
+  private static Plan.Profile masking(Plan.Profile profile, Set<String> keys) {
+    Map<String, List<Plan.FlagChange>> flags = new HashMap<>(profile.flags());
+    profile.changes().stream()
+        .filter(change -> isMasked(change, keys) || isExpanded(change))
+        .forEach(change -> flags.remove(change.name()));
+    return new Plan.Profile(
+        profile.profiles(),
+        profile.changes().stream().map(change -> masking(change, keys)).toList(),
+        flags);
+  }
+
+  private static boolean isMasked(Plan.Change change, Set<String> keys) {
+    return change.after().filter(value -> keys.contains(value.key())).isPresent();
+  }
+
   private static Plan.Change masking(Plan.Change change, Set<String> keys) {
-    boolean secret = change.after().filter(value -> keys.contains(value.key())).isPresent();
+    boolean secret = isMasked(change, keys);
     UnaryOperator<Plan.Value> shown =
         value ->
             new Plan.Value(
@@ -139,8 +150,7 @@ public final class SecretKeys {
         change.after().map(shown),
         secret || change.secret(),
         change.restartRequired(),
-        change.problem(),
-        change.flags().filter(any -> !secret && !isExpanded(change)));
+        change.problem());
   }
 
   private static boolean isExpanded(Plan.Change change) {

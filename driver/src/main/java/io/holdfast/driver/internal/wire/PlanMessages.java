@@ -8,8 +8,10 @@ import io.holdfast.api.holdfastpb.PlannedValue;
 import io.holdfast.api.holdfastpb.PropertyChange;
 import io.holdfast.driver.admin.Plan;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -55,7 +57,8 @@ public final class PlanMessages {
                 one ->
                     new Plan.Profile(
                         List.copyOf(one.getProfilesList()),
-                        one.getChangesList().stream().map(changes::get).toList()))
+                        one.getChangesList().stream().map(changes::get).toList(),
+                        flags(plan, one.getChangesList())))
             .toList(),
         List.copyOf(plan.getProblemsList()));
   }
@@ -67,11 +70,21 @@ public final class PlanMessages {
         change.hasAfter() ? Optional.of(value(change.getAfter())) : Optional.empty(),
         change.getSecret(),
         change.getRestartRequired(),
-        RolloutMessages.unlessEmpty(change.getProblem()),
-        change.hasFlags()
-            ? Optional.of(
-                change.getFlags().getChangesList().stream().map(PlanMessages::flag).toList())
-            : Optional.empty());
+        RolloutMessages.unlessEmpty(change.getProblem()));
+  }
+
+  private static Map<String, List<Plan.FlagChange>> flags(
+      ApplicationPlan plan, List<Integer> indexes) {
+    Map<String, List<Plan.FlagChange>> flags = new HashMap<>();
+    for (int index : indexes) {
+      PropertyChange change = plan.getChanges(index);
+      if (change.hasFlags()) {
+        flags.put(
+            change.getName(),
+            change.getFlags().getChangesList().stream().map(PlanMessages::flag).toList());
+      }
+    }
+    return flags;
   }
 
   private static Plan.FlagChange flag(FlagChange change) {
