@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,11 @@ class ReleasesIT {
     parts.forEach(
         (part, report) -> tests.add(dynamicTest(part, source, () -> assertEmpty(report.call()))));
     return tests;
+  }
+
+  @Test
+  void releasedRecordsKeepTheirComponents() throws IOException {
+    assertEquals(List.of(), RecordComponents.added(build));
   }
 
   @AfterEach

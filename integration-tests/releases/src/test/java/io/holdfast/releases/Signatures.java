@@ -208,8 +208,13 @@ final class Signatures {
     return publicPackagesOf(
         Files.readAllLines(file).stream()
             .filter(line -> line.startsWith("CLSS "))
-            .map(line -> line.replaceFirst("<.*", "").replaceFirst(".* ", ""))
+            .map(Signatures::className)
             .toList());
+  }
+
+  /** Returns the name in a line of a signature file that begins with {@code CLSS}. */
+  static String className(String line) {
+    return line.replaceFirst("<.*", "").replaceFirst(".* ", "");
   }
 
   private static Set<String> publicPackagesOf(List<String> classNames) {
