@@ -6,6 +6,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.coordination.Coordination;
 import io.holdfast.driver.shared.internal.OpenRecipes;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,6 +31,8 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
   static final Logger LOG = LoggerFactory.getLogger(HoldfastLockProvider.class);
 
   static final SkippedRuns SKIPPED = new SkippedRuns(LOG::info, LOG::warn);
+
+  private static final Duration SLOW_CLAIM = Duration.ofSeconds(1);
 
   private final JobClaims claims;
   private final HeldClaims held;
@@ -70,6 +73,18 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
         held.add(job, wanted).releaseInBackground(now);
       }
       throw failed("acquire", job, failure);
+    } finally {
+      warnIfSlow(lock, Duration.between(now, ClockProvider.now()));
+    }
+  }
+
+  /** The provider does not know the job's interval, but that is longer than lockAtLeastFor. */
+  private static void warnIfSlow(LockConfiguration lock, Duration waited) {
+    if (waited.compareTo(SLOW_CLAIM) > 0 && waited.compareTo(lock.getLockAtLeastFor()) > 0) {
+      LOG.warn(
+          "the job {} has waited {} ms for the store; Spring skips the runs that were due meanwhile, if any. To wait less, lower requestTimeout",
+          lock.getName(),
+          waited.toMillis());
     }
   }
 

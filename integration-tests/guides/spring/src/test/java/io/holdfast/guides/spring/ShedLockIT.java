@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.holdfast.driver.AsyncConnection;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
@@ -46,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** ShedLock's own provider tests, and failures of the store. */
 @Tag("process")
@@ -189,6 +193,28 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
     String message = assertThrows(LockException.class, () -> provider.lock(tick)).getMessage();
     assertEquals("cannot acquire the lock waiting: timed out", message);
     assertEquals(1, reads.get(), "a blocking read waits for the whole request timeout");
+  }
+
+  @Test
+  void aClaimThatMayHaveDelayedTheNextRunIsLogged() {
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(HoldfastLockProvider.class);
+    logger.addAppender(log);
+    try {
+      LockProvider slow = withFault("range", () -> sleepFor(Duration.ofSeconds(3)));
+      Duration atMost = Duration.ofMinutes(1);
+      assertTrue(slow.lock(lockConfig("rare", atMost, Duration.ofSeconds(30))).isPresent());
+      assertTrue(slow.lock(lockConfig("frequent", atMost, Duration.ofSeconds(2))).isPresent());
+    } finally {
+      logger.detachAppender(log);
+    }
+    assertEquals(
+        List.of("the job frequent has waited 3000 ms for the store"),
+        log.list.stream()
+            .map(one -> one.getFormattedMessage().split(";", -1)[0])
+            .filter(line -> line.startsWith("the job "))
+            .toList());
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {
