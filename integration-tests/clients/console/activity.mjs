@@ -57,6 +57,17 @@ await play({
     await see('No undo: its keys have their earlier values again', entries.nth(1));
   },
 
+  async 'the page of a reverted rollout says so, and a dialog does not outlast its page'() {
+    await link('more-workers').click();
+    await see('the rollout revert-more-workers has undone these changes', main);
+    assert.equal(await button('Revert').count(), 0);
+    await lookAtBothSizes('reverted');
+    await button('Delete').click();
+    await dialog.waitFor();
+    await page.goBack();
+    await dialog.waitFor({state: 'hidden'});
+  },
+
   async 'a change is undone'() {
     await button(/^Undo revision/, entries.filter({hasText: 'greeting'})).click();
     await confirm('Undo');

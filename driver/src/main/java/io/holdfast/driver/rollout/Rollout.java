@@ -257,13 +257,17 @@ public record Rollout(
       Names withoutEvidence,
       Names stillRunning,
       Names restartCandidates) {
-    private record AfterEnd(Names awaitingRestart, boolean restarting, int unconfirmed) {}
+    private record AfterEnd(
+        Names awaitingRestart, boolean restarting, int unconfirmed, Optional<String> revertedBy) {}
 
     /** Those of a draft, and all that a store of an earlier release returns. */
     public static final Findings NONE =
         new Findings(Optional.empty(), List.of(), Names.NONE, Names.NONE, Names.NONE);
 
-    /** Creates one with {@link #awaitingRestart}, {@link #restarting} and {@link #unconfirmed}. */
+    /**
+     * Creates one with {@link #awaitingRestart}, {@link #restarting}, {@link #unconfirmed} and
+     * {@link #revertedBy}.
+     */
     public Findings(
         Optional<String> waitingFor,
         List<Evidence> evidence,
@@ -273,10 +277,12 @@ public record Rollout(
         Names restartCandidates,
         Names awaitingRestart,
         boolean restarting,
-        int unconfirmed) {
+        int unconfirmed,
+        Optional<String> revertedBy) {
       this(
           waitingFor,
-          ExtendedList.of(evidence, new AfterEnd(awaitingRestart, restarting, unconfirmed)),
+          ExtendedList.of(
+              evidence, new AfterEnd(awaitingRestart, restarting, unconfirmed, revertedBy)),
           unread,
           withoutEvidence,
           stillRunning,
@@ -315,9 +321,16 @@ public record Rollout(
       return afterEnd().unconfirmed();
     }
 
+    /**
+     * Returns the name of the revert that has undone the rollout. Only {@link Rollouts#get} has it.
+     */
+    public Optional<String> revertedBy() {
+      return afterEnd().revertedBy();
+    }
+
     private AfterEnd afterEnd() {
       return ExtendedList.extensionOf(evidence, AfterEnd.class)
-          .orElseGet(() -> new AfterEnd(Names.NONE, false, 0));
+          .orElseGet(() -> new AfterEnd(Names.NONE, false, 0, Optional.empty()));
     }
   }
 

@@ -77,6 +77,21 @@ class UndoRestartsTest {
   }
 
   @Test
+  void aRolloutNamesItsRevertWhileThatIsInEffect() {
+    ann.create(Teams.draft("more", KEY, "8"));
+    ann.start("more", AT_ONCE);
+    assertEquals(Optional.empty(), ann.get("more").orElseThrow().findings().revertedBy());
+    ann.revert("more", false);
+    assertEquals(Optional.of("revert-more"), ann.get("more").orElseThrow().findings().revertedBy());
+
+    ann.revert("revert-more", false);
+    assertEquals(Optional.empty(), ann.get("more").orElseThrow().findings().revertedBy());
+    teams.protect(LAYER);
+    assertEquals(Rollout.State.DRAFT, ann.revert("more", false).state());
+    assertEquals(Optional.empty(), ann.get("more").orElseThrow().findings().revertedBy());
+  }
+
+  @Test
   void aRequestRestartsOnlyTheInstancesThatWaitAndNeedsNoApproval() {
     long revision = root.put(KEY, "8").revision();
     teams.protect(LAYER);

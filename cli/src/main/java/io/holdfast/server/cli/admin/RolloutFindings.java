@@ -78,6 +78,7 @@ final class RolloutFindings {
         rollout.state() == Rollout.State.ROLLED_BACK
             && rollout.run().filter(Rollout.Run::requireTried).isEmpty();
     return waiting(rollout)
+        + found.revertedBy().map(name -> line("Reverted by the rollout " + name + ".")).orElse("")
         + remark(
             rollout.state().isActive()
                 ? "Properties that no instance has read so far"
@@ -125,6 +126,7 @@ final class RolloutFindings {
     if (found.restarting()) {
       json.put("restarting", true);
     }
+    found.revertedBy().ifPresent(name -> json.put("reverted_by", name));
   }
 
   private static void addTo(Map<String, Object> json, String field, Rollout.Names some) {

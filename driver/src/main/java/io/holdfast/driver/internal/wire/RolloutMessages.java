@@ -124,7 +124,8 @@ public final class RolloutMessages {
         names(info.getRestartCandidates()),
         names(info.getAwaitingRestart()),
         info.getRestarting(),
-        info.getUnconfirmed());
+        info.getUnconfirmed(),
+        unlessEmpty(info.getRevertedBy()));
   }
 
   private static Rollout.Names names(Names names) {

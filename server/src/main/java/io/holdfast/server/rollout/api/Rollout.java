@@ -91,7 +91,9 @@ public record Rollout(
     @Schema(
             description =
                 "Only after a get, once it has completed: how many instances have not reported yet that they have applied its revision.")
-        Integer unconfirmed) {
+        Integer unconfirmed,
+    @Schema(description = "Only after a get: the name of the revert that has undone it.")
+        String revertedBy) {
 
   /** The chosen instances that report one state for a changed property. */
   @Schema(name = "RolloutEvidence")
@@ -195,7 +197,8 @@ public record Rollout(
         names(info.getStillRunning()),
         names(info.getAwaitingRestart()),
         info.getRestarting() ? true : null,
-        info.getUnconfirmed() == 0 ? null : info.getUnconfirmed());
+        info.getUnconfirmed() == 0 ? null : info.getUnconfirmed(),
+        info.getRevertedBy().isEmpty() ? null : info.getRevertedBy());
   }
 
   private static Skip skip(RolloutInfo info) {

@@ -182,6 +182,7 @@ final class RolloutMessages {
   private static void addRestarts(Status status, RolloutInfo.Builder info) {
     Rollout rollout = status.rollout();
     info.setUnconfirmed(status.unconfirmed());
+    info.setRevertedBy(status.revertedBy());
     info.setRestarting(rollout.hasEnded() && rollout.isRestarting());
     setIfAny(
         status.stillRunning(),

@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 
 /** Creates, approves, rejects and deletes drafts. */
 record Drafts(StepRunner steps) {
-  private static final int NAME_CHARS_MAX = 100;
+  static final int NAME_CHARS_MAX = 100;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
   private static final int MESSAGE_CHARS_MAX = 1_000;
   private static final int LAYERS_MAX = 32;
@@ -400,15 +400,14 @@ record Drafts(StepRunner steps) {
     if (!force && !objections.isEmpty()) {
       throw new StoreException(EtcdError.DRAFT_CONFLICT, String.join(". Also, ", objections));
     }
-    String undo = "revert-" + done.title();
-    String message = "Revert " + done.title();
+    String undo = Reverts.nameFor(done);
+    String message = Reverts.messageFor(done);
     boolean taken =
         namesake(reader, permissions, Rollout.of(undo, done.place(), done.draft()), true)
             .filter(other -> !other.rollout().draft().message().equals(message))
             .isPresent();
     if (taken || undo.length() > NAME_CHARS_MAX) {
-      String end = "-" + Texts.digest(undo);
-      undo = undo.substring(0, Math.min(undo.length(), NAME_CHARS_MAX - end.length())) + end;
+      undo = Reverts.otherNameFor(done);
     }
     boolean needed = restarts == RevertRestarts.ALWAYS || done.run().options().restart();
     boolean restart = restarts != RevertRestarts.NEVER;

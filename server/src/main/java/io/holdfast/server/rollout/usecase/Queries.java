@@ -83,7 +83,11 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         waitingFor(rollout, all, named),
         Names.of(stillRunning(rollout, all), named ? NAMES_MAX : 0),
         Names.of(candidates, named ? NAMES_MAX : 0),
-        0);
+        0,
+        Reverts.inEffect(steps.index(), reader, rollout)
+            .filter(permissions::maySee)
+            .map(Rollout::title)
+            .orElse(""));
   }
 
   private String waitingFor(Rollout rollout, Participants all, boolean named) {

@@ -90,6 +90,7 @@ public final class RolloutUseCases {
    * @param stillRunning the instances that wait for a restart. After a rollback, those that started
    *     with the changes
    * @param unconfirmed how many instances have not reported that they have its stored values
+   * @param revertedBy the name of the revert that has undone it, or an empty text
    */
   public record Status(
       Rollout rollout,
@@ -102,7 +103,8 @@ public final class RolloutUseCases {
       String waitingFor,
       Names stillRunning,
       Names restartCandidates,
-      int unconfirmed) {
+      int unconfirmed,
+      String revertedBy) {
     Status(Rollout rollout, boolean needsApproval, boolean mayApprove) {
       this(rollout, rollout.draft().id(), needsApproval, mayApprove);
     }
@@ -119,7 +121,8 @@ public final class RolloutUseCases {
           "",
           Names.NONE,
           Names.NONE,
-          0);
+          0,
+          "");
     }
 
     Status withOutdated(Names outdated, int notReported) {
@@ -134,7 +137,8 @@ public final class RolloutUseCases {
           waitingFor,
           outdated,
           restartCandidates,
-          notReported);
+          notReported,
+          revertedBy);
     }
 
     public static Status of(Rollout rollout) {

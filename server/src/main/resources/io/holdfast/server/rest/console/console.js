@@ -89,7 +89,7 @@ async function show() {
 }
 
 async function navigate() {
-  document.querySelector('dialog.wide')?.close();
+  document.querySelectorAll('dialog:not([aria-label="Sign in"])').forEach(box => box.close());
   maskAll();
   await show();
   main.scrollTop = 0;

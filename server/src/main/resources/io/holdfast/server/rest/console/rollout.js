@@ -145,6 +145,9 @@ const waitingFor = rollout => rollout.waitingFor && element('p', {class: 'prose'
 const skipNotice = ({approvalSkipped: skip}) => skip && element('p', {class: 'notice warn'},
   element('strong', {}, 'Approval skipped', skip.user && ` by ${skip.user}`), skip.reason && `: ${skip.reason}`);
 
+const revertNotice = ({revertedBy}) => revertedBy && element('p', {class: 'notice warn'},
+  element('strong', {}, 'Reverted: '), `the rollout ${shownName(revertedBy)} has undone these changes.`);
+
 function summary(rollout, trouble, poll, openedId, shownId) {
   const {name, state, message, reason, conflicts, needsApproval, rejection} = rollout;
   return [
@@ -160,6 +163,7 @@ function summary(rollout, trouble, poll, openedId, shownId) {
     conflicts.length > 0 && problem(element('strong', {}, 'Conflict: '), 'keys have changed since this draft was created, so it cannot start. Create a new draft. ',
       conflicts.slice(0, 3).map((key, at) => [at > 0 && ', ', element('code', {}, shownName(key))]), conflicts.length > 3 && ', …'),
     rejection && problem(element('strong', {}, `Rejected by ${rejection.user}: `), rejection.message),
+    revertNotice(rollout),
     skipNotice(rollout),
     deadlineSection(rollout, poll),
     remarks(rollout),

@@ -1,0 +1,51 @@
+package io.holdfast.server.rollout.usecase;
+
+import io.holdfast.server.rollout.Rollout;
+import io.holdfast.server.rollout.RolloutReader;
+import io.holdfast.server.rollout.RolloutReader.Stored;
+import io.holdfast.server.rollout.Texts;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The name and the message of a revert, which are all that links it to its rollout. */
+final class Reverts {
+  private Reverts() {}
+
+  static String nameFor(Rollout done) {
+    return "revert-" + done.title();
+  }
+
+  /** Returns the name for a revert whose first choice is taken or too long. */
+  static String otherNameFor(Rollout done) {
+    String name = nameFor(done);
+    String end = "-" + Texts.digest(name);
+    return name.substring(0, Math.min(name.length(), Drafts.NAME_CHARS_MAX - end.length())) + end;
+  }
+
+  static String messageFor(Rollout done) {
+    return "Revert " + done.title();
+  }
+
+  /** Returns the revert of a rollout, unless a key has that rollout's value again. */
+  static Optional<Rollout> inEffect(RecordIndex index, RolloutReader reader, Rollout done) {
+    if (done.state() != Rollout.State.COMPLETED) {
+      return Optional.empty();
+    }
+    long published = reader.publicationOf(done.draft().id());
+    return Stream.of(nameFor(done), otherNameFor(done))
+        .flatMap(name -> index.named(reader, name).stream())
+        .filter(one -> one.scope().equals(done.scope()))
+        .filter(one -> reader.publicationOf(one.draftId()) > published)
+        .flatMap(one -> reader.find(one.name()).stream())
+        .map(Stored::rollout)
+        .filter(one -> one.draft().message().equals(messageFor(done)))
+        .findFirst()
+        .filter(any -> hasNoValueOf(reader, done));
+  }
+
+  private static boolean hasNoValueOf(RolloutReader reader, Rollout done) {
+    return reader.changes(done.draft()).stream()
+        .filter(change -> !change.before().equals(change.after()))
+        .allMatch(change -> reader.conflicts(change.inverse()));
+  }
+}
