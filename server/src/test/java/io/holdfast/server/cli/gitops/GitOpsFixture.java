@@ -35,6 +35,8 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -244,11 +246,15 @@ abstract class GitOpsFixture {
     ByteArrayOutputStream notes = new ByteArrayOutputStream();
     PrintStream original = System.err;
     System.setErr(new PrintStream(notes, true, UTF_8));
+    // A simulation in the same JVM may have disabled the parent logger.
+    Logger logger = Logger.getLogger("io.holdfast.driver.notes");
+    logger.setLevel(Level.WARNING);
     try {
       Result result = command.get();
       return new Result(result.exit(), result.out(), result.err() + notes.toString(UTF_8));
     } finally {
       System.setErr(original);
+      logger.setLevel(null);
     }
   }
 
