@@ -74,16 +74,16 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
       }
       throw failed("acquire", job, failure);
     } finally {
-      warnIfSlow(lock, Duration.between(now, ClockProvider.now()));
+      warnIfSlow(job, Duration.between(now, ClockProvider.now()));
     }
   }
 
-  /** The provider does not know the job's interval, but that is longer than lockAtLeastFor. */
-  private static void warnIfSlow(LockConfiguration lock, Duration waited) {
-    if (waited.compareTo(SLOW_CLAIM) > 0 && waited.compareTo(lock.getLockAtLeastFor()) > 0) {
+  /** Jobs can share a scheduler's thread, so the wait of one delays the others too. */
+  private static void warnIfSlow(String job, Duration waited) {
+    if (waited.compareTo(SLOW_CLAIM) > 0) {
       LOG.warn(
-          "the job {} has waited {} ms for the store; Spring skips the runs that were due meanwhile, if any. To wait less, lower requestTimeout",
-          lock.getName(),
+          "the job {} has waited {} ms for the store; Spring delays or skips the runs of this and other jobs that were due meanwhile. To wait less, lower requestTimeout",
+          job,
           waited.toMillis());
     }
   }

@@ -196,7 +196,7 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
   }
 
   @Test
-  void aClaimThatMayHaveDelayedTheNextRunIsLogged() {
+  void aClaimThatMayHaveDelayedOtherRunsIsLogged() {
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     Logger logger = (Logger) LoggerFactory.getLogger(HoldfastLockProvider.class);
@@ -205,12 +205,12 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
       LockProvider slow = withFault("range", () -> sleepFor(Duration.ofSeconds(3)));
       Duration atMost = Duration.ofMinutes(1);
       assertTrue(slow.lock(lockConfig("rare", atMost, Duration.ofSeconds(30))).isPresent());
-      assertTrue(slow.lock(lockConfig("frequent", atMost, Duration.ofSeconds(2))).isPresent());
+      assertTrue(getLockProvider().lock(lockConfig("quick", atMost, Duration.ZERO)).isPresent());
     } finally {
       logger.detachAppender(log);
     }
     assertEquals(
-        List.of("the job frequent has waited 3000 ms for the store"),
+        List.of("the job rare has waited 3000 ms for the store"),
         log.list.stream()
             .map(one -> one.getFormattedMessage().split(";", -1)[0])
             .filter(line -> line.startsWith("the job "))
