@@ -261,6 +261,25 @@ class DeadlineTest {
   }
 
   @Test
+  void noEditCanPreventTheRestoreOfAProtectedProfile() throws Exception {
+    String shared = base + "app.yaml";
+    String dev = "config/" + name + ",dev/app.yaml";
+    root.put(shared, "log:\n  level: INFO\n");
+    root.put(dev, "size: 1\n");
+    teams.protect(prod);
+    publish(KeyChange.put(shared, "log:\n  level: DEBUG\n"), KeyChange.put(dev, "size: 2\n"));
+    Connection editor = teams.as("ann");
+
+    String cause = "the deadline of " + name + " could not restore";
+    assertRefused(
+        cause, () -> editor.put(shared, "'%dev':\n  other: &a DEBUG\nlog:\n  level: *a\n"));
+    assertRefused(cause, () -> editor.put(dev, "size: [2\n"));
+    editor.put(shared, "log:\n  level: DEBUG\n'%dev':\n  other: 1\n");
+    afterAnHour("restored");
+    assertEquals("log:\n  level: INFO\n'%dev':\n  other: 1\n", valueOf(shared));
+  }
+
+  @Test
   void aStagedRolloutIsCheckedAgainWhenItWritesItsKeys() {
     root.put(base + "limit", "50");
     new Reports(root, name).announce("a1");

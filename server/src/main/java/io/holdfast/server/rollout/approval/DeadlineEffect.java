@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -37,8 +38,13 @@ public final class DeadlineEffect {
    * A temporary change that is not undone yet.
    *
    * @param restore returns the state after its deadline
+   * @param blocked tests whether the keys of its own layers prevent the restore
    */
-  public record Pending(Rollout rollout, List<Change> changes, UnaryOperator<State> restore) {}
+  public record Pending(
+      Rollout rollout,
+      List<Change> changes,
+      UnaryOperator<State> restore,
+      Predicate<State> blocked) {}
 
   /**
    * Why a write must be refused.
@@ -64,17 +70,39 @@ public final class DeadlineEffect {
   /** Takes a write without comparisons. */
   public Optional<Unseen> of(Command.Txn write, List<Pending> pending, ApprovalRules rules) {
     Set<ProtectedProfiles> reached = new LinkedHashSet<>();
-    for (Pending one : pending) {
-      reached.addAll(
-          ProtectedProfiles.reading(
-              one.rollout.place(), one.changes, rules, root -> model.applications(view, root)));
-    }
+    pending.forEach(one -> reached.addAll(reachedBy(one, rules)));
     return reached.stream()
         .filter(
             one -> writes(write, one.place().prefixes().stream().map(KeyRange::prefix).toList()))
         .map(one -> WorkMeter.part(() -> in(one, write, pending)))
         .flatMap(Optional::stream)
         .findFirst();
+  }
+
+  /** Finds a change of a protected profile whose restore a write would prevent. */
+  public Optional<Rollout> blockedBy(
+      Command.Txn write, List<Pending> pending, ApprovalRules rules) {
+    return pending.stream()
+        .filter(one -> WorkMeter.part(() -> blocks(write, one, rules)))
+        .map(Pending::rollout)
+        .findFirst();
+  }
+
+  /** A restore is one transaction, so a document of another profile can prevent it too. */
+  private boolean blocks(Operation write, Pending pending, ApprovalRules rules) {
+    List<KeyRange> own = pending.rollout.draft().layers().stream().map(KeyRange::prefix).toList();
+    if (!writes(write, own) || reachedBy(pending, rules).isEmpty()) {
+      return false;
+    }
+    layers.addAll(own);
+    ApplicationKeys place = pending.rollout.place().withoutProfile();
+    return model.read(view, place, own, Optional.of(write)).stream().anyMatch(pending.blocked)
+        && model.read(view, place, own, Optional.empty()).stream().noneMatch(pending.blocked);
+  }
+
+  private List<ProtectedProfiles> reachedBy(Pending pending, ApprovalRules rules) {
+    return ProtectedProfiles.reading(
+        pending.rollout.place(), pending.changes, rules, root -> model.applications(view, root));
   }
 
   private static boolean writes(Operation write, List<KeyRange> ranges) {

@@ -16,6 +16,7 @@ import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.rollout.Texts;
+import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.approval.ChosenBranches;
 import io.holdfast.server.rollout.approval.DeadlineEffect;
 import io.holdfast.server.rollout.approval.DeadlineEffect.Pending;
@@ -30,7 +31,8 @@ import java.util.stream.Stream;
 
 /**
  * Refuses a write after which a deadline would give a protected profile a value that no approver
- * has seen. The decision is a precondition of the write. Thread-safe.
+ * has seen, or could not restore its values. The decision is a precondition of the write.
+ * Thread-safe.
  */
 final class DeadlineGuard implements WriteCheck {
   private static final int ATTEMPTS_MAX = 100;
@@ -95,14 +97,28 @@ final class DeadlineGuard implements WriteCheck {
     ChosenBranches chosen = ChosenBranches.of(write, view);
     DeadlineEffect effect = new DeadlineEffect(steps.effects().get(), view);
     Rollout first = pending.get(0).rollout();
-    Optional<Unseen> unseen =
+    Permissions writer = steps.permissions(request.requester().viewer());
+    ApprovalRules rules = steps.gate().rules();
+    Optional<StoreException> refusal =
         steps
             .effects()
             .get()
-            .withinLimits(() -> effect.of(chosen.write(), pending, steps.gate().rules()))
-            .orElseGet(() -> Optional.of(new Unseen(first, first.place(), Optional.empty())));
-    if (unseen.isPresent()) {
-      throw refusal(unseen.get(), steps.permissions(request.requester().viewer()));
+            .withinLimits(
+                () ->
+                    effect
+                        .blockedBy(chosen.write(), pending, rules)
+                        .map(one -> blocking(one, writer))
+                        .or(
+                            () ->
+                                effect
+                                    .of(chosen.write(), pending, rules)
+                                    .map(one -> refusal(one, writer))))
+            .orElseGet(
+                () ->
+                    Optional.of(
+                        refusal(new Unseen(first, first.place(), Optional.empty()), writer)));
+    if (refusal.isPresent()) {
+      throw refusal.get();
     }
     return new ApprovedEffects(steps, reader)
         .unchanged(chosen.read(), effect.layers(), first.place().root());
@@ -118,12 +134,23 @@ final class DeadlineGuard implements WriteCheck {
     return ranges.anyMatch(range -> WrittenKeys.of(write).anyMatch(range::overlaps));
   }
 
+  private static StoreException blocking(Rollout temporary, Permissions writer) {
+    return untilDeadline(
+        temporary,
+        deadlineOf(temporary, writer)
+            + " could not restore its values in the edited document, which is invalid or has rewritten their lines");
+  }
+
+  private static String deadlineOf(Rollout temporary, Permissions writer) {
+    return "the deadline of "
+        + (writer.maySee(temporary) ? temporary.title() : "a temporary change");
+  }
+
   private static StoreException refusal(Unseen unseen, Permissions writer) {
     Rollout temporary = unseen.rollout();
     ApplicationKeys application = unseen.application();
     boolean readable = writer.may(KeyRange.prefix(application.target()), AccessKind.READ);
-    String deadline =
-        "the deadline of " + (writer.maySee(temporary) ? temporary.title() : "a temporary change");
+    String deadline = deadlineOf(temporary, writer);
     String cause =
         unseen.property().isEmpty()
             ? "the layers or their temporary changes are too many to check what a protected profile gets at "
@@ -137,6 +164,10 @@ final class DeadlineGuard implements WriteCheck {
                         + Texts.shortened(application.application())
                     : "a property of a protected profile")
                 + " could get a value that no approver has seen";
+    return untilDeadline(temporary, cause);
+  }
+
+  private static StoreException untilDeadline(Rollout temporary, String cause) {
     return new StoreException(
         EtcdError.DRAFT_CONFLICT,
         cause

@@ -157,11 +157,15 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
 
   private Pending pendingOf(Rollout done) {
     List<Change> changes = reader.changes(done.draft());
-    return new Pending(done, changes, state -> afterDeadline(done, changes, state));
+    return new Pending(
+        done,
+        changes,
+        state -> state.with(writesOf(done, restoreIn(state, done, changes), key -> true)),
+        state -> restoreIn(state, done, changes).obstacle().isPresent());
   }
 
   /** The state lacks the keys of other profiles, which have no effect on the result. */
-  private State afterDeadline(Rollout done, List<Change> changes, State state) {
+  private Restore restoreIn(State state, Rollout done, List<Change> changes) {
     Map<Key, Optional<Value>> assumed = new HashMap<>();
     for (Change change : changes) {
       Optional<Value> value =
@@ -169,9 +173,7 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
               .map(one -> new Value(one.value(), Octets.utf8(one.contentType().orElse(""))));
       assumed.put(change.key(), value);
     }
-    return state.with(
-        writesOf(
-            done, Restore.assuming(reader, steps.member().store(), done, assumed), key -> true));
+    return Restore.assuming(reader, steps.member().store(), done, assumed);
   }
 
   /** Returns the restores that an application still awaits, as far as a user may read them. */
