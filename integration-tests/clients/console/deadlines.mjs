@@ -72,6 +72,7 @@ await play({
     await post('rollouts/uncached/start');
     await open('rollout/uncached');
     await see('The deadline passed');
+    assert.equal(await button('Revert').count(), 0);
     assert.deepEqual(await stored('config/kiln'), {',prod/level': 'DEBUG', '/cache': 'on'});
 
     await Promise.all(['verbose-kiln', 'uncached', 'revert-uncached'].map(name => send('DELETE', `/api/v1/rollouts/${name}`)));

@@ -146,7 +146,7 @@ const skipNotice = ({approvalSkipped: skip}) => skip && element('p', {class: 'no
   element('strong', {}, 'Approval skipped', skip.user && ` by ${skip.user}`), skip.reason && `: ${skip.reason}`);
 
 const revertNotice = ({revertedBy}) => revertedBy && element('p', {class: 'notice warn'},
-  element('strong', {}, 'Reverted: '), `the rollout ${shownName(revertedBy)} has undone these changes.`);
+  element('strong', {}, 'Reverted: '), 'the rollout ', shownName(revertedBy), ' has undone these changes.');
 
 function summary(rollout, trouble, poll, openedId, shownId) {
   const {name, state, message, reason, conflicts, needsApproval, rejection} = rollout;

@@ -49,7 +49,7 @@ function ownActions(rollout, action, canStart) {
     state === 'running' && action('Pause', () => postReviewed(rollout, 'pause')),
     state === 'paused' && action('Resume', () => postReviewed(rollout, 'resume'), 'main'),
     isActive(rollout) && action('Promote', promote),
-    state === 'completed' && keys > 0 && !rollout.revertedBy && action('Revert', revert),
+    state === 'completed' && keys > 0 && !rollout.revertedBy && rollout.deadline?.state !== 'restored' && action('Revert', revert),
     !isActive(rollout) && !restarting && action('Delete', remove, 'danger'),
   ];
 }
