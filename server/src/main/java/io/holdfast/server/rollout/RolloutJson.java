@@ -218,7 +218,9 @@ public final class RolloutJson {
             report.path("stopping").asBoolean(),
             trials(report.path("rollouts")),
             Optional.of(report.path("restart")).filter(JsonNode::isObject).map(RolloutJson::answer),
-            report.path("startRevision").asLong(Long.MAX_VALUE)));
+            report.path("startRevision").asLong(Long.MAX_VALUE),
+            // A library of an earlier release reports neither.
+            report.has("startRevision") && !report.has("states")));
   }
 
   private static RestartConsent.Answer answer(JsonNode answer) {

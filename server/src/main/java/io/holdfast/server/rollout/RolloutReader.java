@@ -186,6 +186,12 @@ public record RolloutReader(StoreView view) {
     return changes.stream().filter(this::conflicts).map(Change::key).toList();
   }
 
+  /** Whether an instance of the applications within its reach reports. It parses no report. */
+  public boolean hasReports(Rollout rollout) {
+    return rollout.reach().readers().stream()
+        .anyMatch(folder -> count(KeyRange.prefix(RolloutKeys.INSTANCES + folder)) > 0);
+  }
+
   /** The instances that read a layer of the draft. Of two reports with one ID, the newer counts. */
   public List<Instance> instances(Rollout rollout) {
     List<Instance> instances = new ArrayList<>();

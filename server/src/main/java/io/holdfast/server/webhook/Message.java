@@ -162,6 +162,8 @@ final class Message {
       case NONE -> " has completed.";
       case RUNNING -> " has stored its values, and instances are still being restarted.";
       case REQUIRED -> " has stored its values, but instances wait for a restart.";
+      case UNKNOWN ->
+          " has stored its values. Instances that read them only at startup still need a restart.";
     };
   }
 

@@ -92,6 +92,19 @@ class UndoRestartsTest {
   }
 
   @Test
+  void anInstanceThatIsStillStartingHasNotConfirmedARevert() {
+    ann.create(Teams.draft("more", KEY, "8"));
+    ann.start("more", AT_ONCE);
+    ann.revert("more", false);
+    long revision = root.put("other", "").revision();
+    reports.offerExit("a", revision, "'startRevision':1,");
+    reports.offerExit("b", revision, "'startRevision':" + revision + ",");
+    assertEquals(1, ann.get("revert-more").orElseThrow().findings().unconfirmed());
+    reports.offerExit("a", revision, "'startRevision':1,'states':{},");
+    assertEquals(0, ann.get("revert-more").orElseThrow().findings().unconfirmed());
+  }
+
+  @Test
   void aRequestRestartsOnlyTheInstancesThatWaitAndNeedsNoApproval() {
     long revision = root.put(KEY, "8").revision();
     teams.protect(LAYER);

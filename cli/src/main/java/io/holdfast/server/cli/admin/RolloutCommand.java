@@ -118,11 +118,13 @@ public final class RolloutCommand extends Group {
         });
   }
 
-  /** Shows a rollout without stages. With {@code wait}, follows its restarts. */
+  /** Shows a rollout without stages. With {@code wait}, follows its restarts or reports. */
   static int published(StoreOptions store, Rollouts all, Rollout done, boolean wait) {
     if (!restartsWithoutStages(done)) {
       RestartAdvice.afterRollout(all, done).ifPresent(store::complain);
-      show(store, done);
+      Rollout reported = wait ? withReports(store, all, done) : done;
+      show(store, reported);
+      unconfirmed(reported).ifPresent(text -> store.complain("warning: " + text));
       return 0;
     }
     Rollout current = all.get(withId(done)).orElse(done);
@@ -425,7 +427,7 @@ public final class RolloutCommand extends Group {
   }
 
   /** Only an instance's next report shows whether it needs a restart for the stored values. */
-  private static int awaitReports(StoreOptions store, Rollouts all, Rollout done) {
+  private static Rollout withReports(StoreOptions store, Rollouts all, Rollout done) {
     RolloutPoller poller = new RolloutPoller(store, all, done);
     long startNanos = poller.nanoTime();
     Rollout rollout = poller.next();
@@ -433,16 +435,29 @@ public final class RolloutCommand extends Group {
         && poller.nanoTime() - startNanos < REPORTS_TIMEOUT.toNanos()) {
       rollout = poller.next();
     }
-    int unconfirmed = rollout.findings().unconfirmed();
-    if (unconfirmed > 0) {
+    return rollout;
+  }
+
+  private static Optional<String> unconfirmed(Rollout done) {
+    return Optional.of(done.findings().unconfirmed())
+        .filter(count -> count > 0)
+        .map(
+            count ->
+                "%s has stored its values, but %s not applied them within %d s"
+                    .formatted(
+                        done.name(),
+                        count == 1 ? "1 instance has" : count + " instances have",
+                        REPORTS_TIMEOUT.toSeconds()));
+  }
+
+  private static int awaitReports(StoreOptions store, Rollouts all, Rollout done) {
+    Rollout rollout = withReports(store, all, done);
+    Optional<String> unconfirmed = unconfirmed(rollout);
+    if (unconfirmed.isPresent()) {
       store.explain(RolloutFindings.remarks(rollout));
       throw new CommandFailure(
           ExitCodes.FAILED,
-          "%s has stored its values, but %s not applied them within %d s"
-              .formatted(
-                  done.name(),
-                  unconfirmed == 1 ? "1 instance has" : unconfirmed + " instances have",
-                  REPORTS_TIMEOUT.toSeconds()),
+          unconfirmed.get(),
           "See holdfast config show for the state of each instance.");
     }
     show(store, rollout);

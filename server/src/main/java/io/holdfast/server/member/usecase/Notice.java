@@ -53,7 +53,9 @@ public record Notice(
     /** The leader is restarting them. */
     RUNNING,
     /** Somebody has to restart them. */
-    REQUIRED
+    REQUIRED,
+    /** No instance had tried the values when they were stored. */
+    UNKNOWN
   }
 
   public Notice(

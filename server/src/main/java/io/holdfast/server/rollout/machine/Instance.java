@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param trials by the ID of the run
  * @param restart present if it exits when the leader asks it to
  * @param startRevision it has started with the values of this revision, or of an earlier one
+ * @param initializing whether the application is still starting, so that its report has no states
  */
 public record Instance(
     String id,
@@ -29,7 +30,8 @@ public record Instance(
     boolean stopping,
     Map<String, Trial> trials,
     Optional<RestartConsent.Answer> restart,
-    long startRevision) {
+    long startRevision,
+    boolean initializing) {
 
   /** Creates one of which it is unknown when it has started. */
   public Instance(
@@ -54,7 +56,8 @@ public record Instance(
         stopping,
         trials,
         restart,
-        Long.MAX_VALUE);
+        Long.MAX_VALUE,
+        false);
   }
 
   /** Adds that it was running at a revision, which is all that an earlier library lets us know. */
@@ -70,7 +73,8 @@ public record Instance(
         stopping,
         trials,
         restart,
-        Math.min(startRevision, known));
+        Math.min(startRevision, known),
+        initializing);
   }
 
   /**

@@ -124,7 +124,12 @@ final class AwaitedRestarts {
     long published = rollout.isRestartOnly() ? 0 : reader.publicationOf(rollout.draft().id());
     long unconfirmed =
         status.instances().stream()
-            .filter(one -> one.revision() < published && !one.stopping())
+            .filter(one -> !one.stopping())
+            // A starting instance does not know yet which values it has read only once.
+            .filter(
+                one ->
+                    one.revision() < published
+                        || (one.initializing() && one.startRevision() < published))
             .count();
     return status.withOutdated(shown(rollout, names, permissions), (int) unconfirmed);
   }

@@ -225,7 +225,12 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
     if (completed.run().restartsAfterWrite() && completed.isRestarting()) {
       return Notice.Restarts.RUNNING;
     }
-    return reader.outdatedBy(completed).isEmpty() ? Notice.Restarts.NONE : Notice.Restarts.REQUIRED;
+    if (!reader.outdatedBy(completed).isEmpty()) {
+      return Notice.Restarts.REQUIRED;
+    }
+    return completed.run().stages().isEmpty() && reader.hasReports(completed)
+        ? Notice.Restarts.UNKNOWN
+        : Notice.Restarts.NONE;
   }
 
   private static String detailOf(String event, Rollout rollout) {

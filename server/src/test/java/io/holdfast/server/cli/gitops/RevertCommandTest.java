@@ -40,6 +40,21 @@ class RevertCommandTest extends GitOpsFixture {
   }
 
   @Test
+  void aStartWaitsForTheReportsToo() throws Exception {
+    Reports reports = publish("pier");
+    run(new DraftCommand(), "create", "cranes", "--application=pier", "--set=cranes=2", ROOT)
+        .exits(0);
+    CompletableFuture<Result> start =
+        CompletableFuture.supplyAsync(
+            () -> run(new RolloutCommand(), "start", "cranes", "--wait", ROOT));
+    TestCluster.awaitTrue("the start", () -> store.get("config/pier/cranes").isPresent());
+    long revision = store.put("other", "").revision();
+    List.of("a", "b")
+        .forEach(id -> reports.offerExit(id, revision, "'restartRequired':['cranes'],"));
+    start.get().exits(0).says("completed, but 2 instances wait for a restart");
+  }
+
+  @Test
   void theUndoOfAnEditNamesItsProfileInTheAdvice() {
     run(new ConfigCommand(), "record-history", "config/", ROOT).exits(0);
     store.put(

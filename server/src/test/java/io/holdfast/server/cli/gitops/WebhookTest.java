@@ -427,6 +427,20 @@ class WebhookTest extends GitOpsFixture {
   }
 
   @Test
+  void aRolloutWithoutStagesDoesNotClaimThatInstancesHaveItsValues() throws Exception {
+    set("dock", "completed").exits(0);
+    admin("draft create cranes --application=dock --set=a=hunter").exits(0);
+    admin("rollout start cranes").exits(0);
+    assertHeadline(next("completed"), "has completed.");
+
+    new Reports(store, "dock").offerExit("a");
+    admin("rollout revert cranes").exits(0);
+    JsonObject revert = next("completed");
+    assertHeadline(revert, "Instances that read them only at startup still need a restart.");
+    assertEquals("unknown", revert.getString("restarts"));
+  }
+
+  @Test
   void nobodyIsAskedToApproveARevertThatSkipsItsApproval() throws Exception {
     admin("draft create bad --application=night --profile=prod --set=a=hunter").exits(0);
     admin("rollout start bad").exits(0);
