@@ -191,6 +191,20 @@ await play({
     await Promise.all(['holdfast/instances/valve/c1', 'holdfast/schemas/config/valve/@application/1'].map(key => call('kv/deleterange', {key: btoa(key)})));
   },
 
+  async 'each profile of a rollout has its own button for restarts'() {
+    const layers = ['config/gate,dev/', 'config/gate,prod/'];
+    await post('rollouts', {name: 'gates', target: 'config/gate/', changes: layers.map(layer => ({key: `${layer}port`, value: '8'}))});
+    await put('holdfast/instances/gate/d1', JSON.stringify({
+      format: 1, instance: 'gate-d1', id: 'd1', revision: 1, since: new Date(), prefixes: [layers[1], 'config/gate/'], restartRequired: ['port'],
+    }));
+    await post('rollouts/gates/start', {});
+    await open('rollout/gates');
+    await button(/^Restart waiting instances of config\/ ?gate,prod\/$/).waitFor();
+    await lookAtBothSizes('restart-profiles');
+    await send('DELETE', '/api/v1/rollouts/gates');
+    await call('kv/deleterange', {key: btoa('holdfast/instances/gate/d1')});
+  },
+
   async 'a revert restarts the instances, and a button restarts those that wait'() {
     const announce = restartRequired => Promise.all(['b1', 'b2'].map(id => put(`holdfast/instances/pump/${id}`, JSON.stringify({
       format: 1, instance: `pump-${id}`, id, revision: 1, since: new Date(), prefixes: ['config/pump/'], restart: {}, restartRequired,

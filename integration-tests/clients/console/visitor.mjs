@@ -120,6 +120,7 @@ export async function look(name) {
     ...(await window.axe.run({resultTypes: ['violations'], preload: false})).violations.map(one => `${one.id} ${one.nodes[0].html}`),
     ...[...document.querySelectorAll('html, main, dialog')].filter(part => part.scrollWidth > part.clientWidth)
       .map(part => `${part.tagName} scrolls sideways`),
+    ...(document.body.textContent.match(/\[object \w+\]/g) ?? []).map(text => `the page shows ${text}`),
   ]);
   troubles.push(...found.map(trouble => `${name}: ${trouble}`));
 }

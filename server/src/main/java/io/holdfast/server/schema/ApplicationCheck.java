@@ -113,7 +113,7 @@ final class ApplicationCheck {
               List<String> layers = place.layers(profiles);
               List<String> changed =
                   layers.stream().filter(layer -> !write.under(List.of(layer)).isEmpty()).toList();
-              if (!changed.isEmpty()) {
+              if (!changed.isEmpty() && viewer.checks(place, profiles)) {
                 Environment environment = new Environment(profiles, versions, shared);
                 Write part = write.under(changed);
                 if (!allWarnings && environment.acceptsByAffectedKeys(part)) {

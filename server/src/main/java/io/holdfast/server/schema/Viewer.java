@@ -9,11 +9,13 @@ import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.schema.rule.Finding;
+import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,6 +35,7 @@ public final class Viewer {
   private final Set<String> unreadable = new LinkedHashSet<>();
   private final Set<String> tooLarge = new LinkedHashSet<>();
   private Optional<String> rollbackWarning = Optional.empty();
+  private BiPredicate<String, List<String>> checkedProfiles = (target, profiles) -> true;
 
   public Viewer(AuthState auth, Caller caller) {
     this(auth, caller, UnaryOperator.identity());
@@ -43,6 +46,18 @@ public final class Viewer {
     this.assumed = assumed;
     this.auth = auth;
     this.caller = caller;
+  }
+
+  /** Returns the viewer for the check of a requester's write. */
+  public static Viewer of(AuthState auth, Requester who) {
+    Viewer viewer = new Viewer(auth, who.viewer());
+    viewer.checkedProfiles = who.checkedProfiles();
+    return viewer;
+  }
+
+  /** Returns whether an application's schemas check a write under these profiles. */
+  boolean checks(ApplicationKeys place, List<String> profiles) {
+    return checkedProfiles.test(place.target(), profiles);
   }
 
   /** The same caller, for another check. */

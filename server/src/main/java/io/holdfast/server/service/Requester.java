@@ -3,7 +3,9 @@ package io.holdfast.server.service;
 import com.google.common.collect.Sets;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.undo.Annotation;
+import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -15,6 +17,7 @@ import java.util.function.Consumer;
  * @param viewer checks use only the values that this caller may read
  * @param notes receives what could not be checked
  * @param annotation for the history of the applications that the write changes
+ * @param checkedProfiles tests whether a target's schemas apply under a list of profiles
  */
 public record Requester(
     Caller caller,
@@ -22,7 +25,19 @@ public record Requester(
     BooleanSupplier gone,
     Caller viewer,
     Consumer<String> notes,
-    Annotation annotation) {
+    Annotation annotation,
+    BiPredicate<String, List<String>> checkedProfiles) {
+  /** Creates one whose writes are checked under all profiles. */
+  public Requester(
+      Caller caller,
+      Set<Exemption> exemptions,
+      BooleanSupplier gone,
+      Caller viewer,
+      Consumer<String> notes,
+      Annotation annotation) {
+    this(caller, exemptions, gone, viewer, notes, annotation, (target, profiles) -> true);
+  }
+
   public static Requester of(Caller caller, Exemption... exemptions) {
     return new Requester(
         caller, Set.of(exemptions), () -> false, caller, note -> {}, Annotation.NONE);
@@ -42,14 +57,18 @@ public record Requester(
 
   /** Returns the same request with other permissions; the viewer stays. */
   public Requester as(Caller other, Set<Exemption> granted) {
-    return new Requester(other, granted, gone, viewer, notes, annotation);
+    return new Requester(other, granted, gone, viewer, notes, annotation, checkedProfiles);
   }
 
   public Requester until(BooleanSupplier cancelled) {
-    return new Requester(caller, exemptions, cancelled, viewer, notes, annotation);
+    return new Requester(caller, exemptions, cancelled, viewer, notes, annotation, checkedProfiles);
   }
 
   public Requester annotated(Annotation other) {
-    return new Requester(caller, exemptions, gone, viewer, notes, other);
+    return new Requester(caller, exemptions, gone, viewer, notes, other, checkedProfiles);
+  }
+
+  public Requester checkedUnder(BiPredicate<String, List<String>> profiles) {
+    return new Requester(caller, exemptions, gone, viewer, notes, annotation, profiles);
   }
 }

@@ -134,6 +134,10 @@ final class Message {
               "The restarts of "
                   + draft
                   + " have stopped. Instances may still run without the stored values.";
+          case Webhook.RESTORE_FAILED ->
+              "The temporary change "
+                  + draft
+                  + " is past its deadline, but its values cannot be restored.";
           case Webhook.ROLLED_BACK -> "The rollout " + draft + " was rolled back.";
           default -> "The configuration of " + where + " has changed.";
         };

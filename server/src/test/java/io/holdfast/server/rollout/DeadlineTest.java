@@ -280,6 +280,53 @@ class DeadlineTest {
   }
 
   @Test
+  void noWriteMakesATemporaryValuePermanentWithoutChangingIt() throws Exception {
+    root.put(prod + "app.yaml", "level: INFO\n");
+    teams.protect(prod);
+    publish(KeyChange.put(prod + "app.yaml", "level: DEBUG\n"));
+    List<KeyChange> move =
+        List.of(
+            KeyChange.delete(prod + "app.yaml"), KeyChange.put(prod + "app.yml", "level: DEBUG\n"));
+
+    String cause = "the deadline of " + name + " would no longer restore level";
+    assertRefused(cause, () -> ann.create(new Draft("move-" + name, base, "", move, true)));
+    assertRefused(cause, () -> ann.create(Teams.draft("pin-" + name, prod + "level", "DEBUG")));
+    afterAnHour("restored");
+    assertEquals("level: INFO\n", valueOf(prod + "app.yaml"));
+  }
+
+  @Test
+  void anUnprotectedProfileCannotMakeTheRestoreOfAProtectedOneInvalid() throws Exception {
+    String dev = "config/" + name + ",dev/";
+    root.put(prod + "times", "${usual}");
+    root.put(dev + "times", "${usual}");
+    root.put(base + "usual", "2");
+    String schema = SchemaStore.shop("'profiles':['prod']", "'name':'times','type':'int'");
+    teams.root().schemas().set(base, Bytes.utf8(schema.replace("shop", name)));
+    teams.protect(prod);
+    publish(KeyChange.put(prod + "times", "3"), KeyChange.put(dev + "times", "3"));
+    teams.as("ann").put(dev + "usual", "many");
+
+    afterAnHour("restored");
+    assertEquals("${usual}", valueOf(prod + "times"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"prod", "dev"})
+  void aRestoreIsCheckedUnderItsOwnProfile(String profile) throws Exception {
+    String times = "config/" + name + "," + profile + "/times";
+    root.put(times, "many");
+    teams.protect(prod);
+    publish(KeyChange.put(times, "3"));
+    String schema = SchemaStore.shop("'profiles':['prod']", "'name':'times','type':'int'");
+    teams.root().schemas().set(base, Bytes.utf8(schema.replace("shop", name)));
+
+    assertTrue(afterAnHour("failing").detail().orElseThrow().contains("violate a schema"));
+    assertEquals("3", valueOf(times));
+    teams.inEmergency().put(times, "4");
+  }
+
+  @Test
   void aStagedRolloutIsCheckedAgainWhenItWritesItsKeys() {
     root.put(base + "limit", "50");
     new Reports(root, name).announce("a1");

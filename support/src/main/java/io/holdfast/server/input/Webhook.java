@@ -44,9 +44,17 @@ public record Webhook(
   public static final String APPROVED = "approved";
   public static final String APPROVAL_SKIPPED = "approval-skipped";
   public static final String RESTART_FAILED = "restart-failed";
+  public static final String RESTORE_FAILED = "restore-failed";
   public static final List<String> EVENTS =
       List.of(
-          CHANGED, APPROVAL, APPROVED, APPROVAL_SKIPPED, COMPLETED, ROLLED_BACK, RESTART_FAILED);
+          CHANGED,
+          APPROVAL,
+          APPROVED,
+          APPROVAL_SKIPPED,
+          COMPLETED,
+          ROLLED_BACK,
+          RESTART_FAILED,
+          RESTORE_FAILED);
 
   private static final List<String> DEFAULT_EVENTS =
       List.of(CHANGED, APPROVAL, COMPLETED, ROLLED_BACK);
@@ -109,10 +117,16 @@ public record Webhook(
   }
 
   /**
-   * Whether it is sent an event. One that hears of failed rollouts hears of failed restarts too.
+   * Whether it is sent an event. One that hears of failed rollouts hears of failed restarts and
+   * restores too.
    */
   public boolean wants(String event) {
-    return events.contains(event) || (event.equals(RESTART_FAILED) && events.contains(ROLLED_BACK));
+    return events.contains(event) || (isFailedUndo(event) && events.contains(ROLLED_BACK));
+  }
+
+  /** Returns whether an event reports a failure after a rollout has ended. */
+  public static boolean isFailedUndo(String event) {
+    return event.equals(RESTART_FAILED) || event.equals(RESTORE_FAILED);
   }
 
   /** Whether all members must support feature level 10. */

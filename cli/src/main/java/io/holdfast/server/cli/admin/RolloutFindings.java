@@ -92,6 +92,10 @@ final class RolloutFindings {
                 ? "Instances that still run with what they read from the draft at startup"
                 : "Restart these instances, which still run with what they read from the draft at startup",
             found.stillRunning())
+        + (found.unconfirmed() == 0
+            ? ""
+            : line(
+                "Instances that have not reported the stored values yet: " + found.unconfirmed()))
         + remark("Instances that wait for a restart", found.awaitingRestart())
         + (found.awaitingRestart().count() == 0 || found.restarting()
             ? ""
@@ -125,6 +129,9 @@ final class RolloutFindings {
     addTo(json, "awaiting_restart", found.awaitingRestart());
     if (found.restarting()) {
       json.put("restarting", true);
+    }
+    if (found.unconfirmed() > 0) {
+      json.put("unconfirmed", found.unconfirmed());
     }
     found.revertedBy().ifPresent(name -> json.put("reverted_by", name));
   }

@@ -22,8 +22,8 @@ final class WebhookFilter {
       paramLabel = "event,...",
       defaultValue = "changed,approval,completed,rolled-back",
       description =
-          "What to send (default: ${DEFAULT-VALUE}). There are also approved, approval-skipped"
-              + " and restart-failed, which rolled-back includes.")
+          "What to send (default: ${DEFAULT-VALUE}). There are also approved and approval-skipped,"
+              + " and restart-failed and restore-failed, which rolled-back includes.")
   private String events;
 
   @Option(

@@ -20,15 +20,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
  * Decides whether a write gives a protected profile a new value at a pending deadline. After the
- * write, deadlines may lead only to values that the profile has then, or had or could get before.
- * Each combination of them counts, because any can be cancelled, delayed or reverted early. Use it
- * inside {@link EffectModel#withinLimits}. Not thread-safe.
+ * write, deadlines may lead only to values that the profile has then, or had or could get before,
+ * and they must still restore each temporary value that the write leaves as it is. Each combination
+ * of them counts, because any can be cancelled, delayed or reverted early. Use it inside {@link
+ * EffectModel#withinLimits}. Not thread-safe.
  */
 public final class DeadlineEffect {
   /** With more temporary changes in one application, their combinations are not tried. */
@@ -50,8 +53,14 @@ public final class DeadlineEffect {
    * Why a write must be refused.
    *
    * @param property empty if there are too many deadlines to tell
+   * @param stays whether the property would keep its temporary value, instead of getting a new one
    */
-  public record Unseen(Rollout rollout, ApplicationKeys application, Optional<String> property) {}
+  public record Unseen(
+      Rollout rollout, ApplicationKeys application, Optional<String> property, boolean stays) {
+    public Unseen(Rollout rollout, ApplicationKeys application, Optional<String> property) {
+      this(rollout, application, property, false);
+    }
+  }
 
   private final EffectModel model;
   private final StoreView view;
@@ -120,7 +129,8 @@ public final class DeadlineEffect {
                 .toList());
     ProfileReading reading =
         ProfileReading.of(model, view, profiles, Set.of(), Optional.of(write), previous);
-    List<Pending> pending = all.stream().filter(one -> changesAny(one, reading.layers())).toList();
+    List<Pending> pending =
+        all.stream().filter(one -> changesAny(one.changes, reading.layers())).toList();
     if (pending.isEmpty() || !writes(write, List.copyOf(reading.layers()))) {
       return Optional.empty();
     }
@@ -143,12 +153,58 @@ public final class DeadlineEffect {
                   .findFirst()
                   .map(value -> new Unseen(last.rollout, place, Optional.of(value.name())))
                   .ifPresent(found::add));
+      for (List<String> list : reading.lists()) {
+        WorkMeter.part(() -> madePermanent(stored, written, pending, list, place))
+            .ifPresent(found::add);
+      }
     }
     return found.stream().findFirst();
   }
 
-  private static boolean changesAny(Pending pending, Set<KeyRange> layers) {
-    return pending.changes.stream()
+  /** Finds a property that a write leaves as it is, but that the deadlines no longer restore. */
+  private Optional<Unseen> madePermanent(
+      State stored, State written, List<Pending> all, List<String> list, ApplicationKeys place) {
+    Set<String> changed = differing(stored, written, list);
+    State without = stored;
+    State with = written;
+    for (Pending pending : all) {
+      without = pending.restore.apply(without);
+      with = pending.restore.apply(with);
+      Set<String> lost = differing(stored, without, list);
+      lost.removeAll(changed);
+      lost.removeAll(differing(written, with, list));
+      if (!lost.isEmpty()) {
+        return Optional.of(new Unseen(pending.rollout, place, lost.stream().findFirst(), true));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Set<String> differing(State from, State to, List<String> list) {
+    Set<String> names = new TreeSet<>();
+    model.newValues(from, to, list).forEach(value -> names.add(value.name()));
+    return names;
+  }
+
+  /**
+   * Returns whether the schemas may refuse a restore under a target's list of profiles. If the
+   * restore reaches a protected profile, the application's other profiles may not, because anybody
+   * who edits them could then keep the temporary values in effect.
+   */
+  public static BiPredicate<String, List<String>> checkedProfiles(
+      Rollout done, List<Change> restore, ApprovalRules rules) {
+    // A rule above all applications protects all profiles, so they need not be listed.
+    List<ProtectedProfiles> reached =
+        ProtectedProfiles.reading(done.place(), restore, rules, root -> Set.of()).stream()
+            .filter(one -> changesAny(restore, one.layersOf(one.ownLists().stream())))
+            .toList();
+    return (target, active) ->
+        reached.stream()
+            .noneMatch(one -> one.place().target().equals(target) && !one.includes(active));
+  }
+
+  private static boolean changesAny(List<Change> changes, Set<KeyRange> layers) {
+    return changes.stream()
         .anyMatch(one -> layers.stream().anyMatch(layer -> layer.contains(one.key().bytes())));
   }
 

@@ -151,20 +151,23 @@ final class DeadlineGuard implements WriteCheck {
     ApplicationKeys application = unseen.application();
     boolean readable = writer.may(KeyRange.prefix(application.target()), AccessKind.READ);
     String deadline = deadlineOf(temporary, writer);
-    String cause =
-        unseen.property().isEmpty()
-            ? "the layers or their temporary changes are too many to check what a protected profile gets at "
-                + deadline
-            : "at "
-                + deadline
-                + ", "
-                + (readable
-                    ? Texts.shortened(unseen.property().get())
-                        + " in a protected profile of "
-                        + Texts.shortened(application.application())
-                    : "a property of a protected profile")
-                + " could get a value that no approver has seen";
-    return untilDeadline(temporary, cause);
+    if (unseen.property().isEmpty()) {
+      return untilDeadline(
+          temporary,
+          "the layers or their temporary changes are too many to check what a protected profile gets at "
+              + deadline);
+    }
+    String property =
+        readable
+            ? Texts.shortened(unseen.property().get())
+                + " in a protected profile of "
+                + Texts.shortened(application.application())
+            : "a property of a protected profile";
+    return untilDeadline(
+        temporary,
+        unseen.stays()
+            ? deadline + " would no longer restore " + property
+            : "at " + deadline + ", " + property + " could get a value that no approver has seen");
   }
 
   private static StoreException untilDeadline(Rollout temporary, String cause) {

@@ -16,6 +16,7 @@ import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Signature;
 import io.holdfast.server.rollout.Texts;
 import io.holdfast.server.rollout.Transaction;
+import io.holdfast.server.rollout.approval.DeadlineEffect;
 import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.rollout.restore.Restore;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
@@ -74,7 +75,9 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
     String detail = "see " + revert.title() + (left.isEmpty() ? "" : "; " + left);
     Rollout restored = moved(done, Deadline.State.RESTORED, detail);
     transaction.store(restored, stored.modRevision());
-    return steps.write(StepRunner.publishing(starter, revert), transaction, restored);
+    Requester writer =
+        starter.checkedUnder(DeadlineEffect.checkedProfiles(done, changes, steps.gate().rules()));
+    return steps.write(StepRunner.publishing(writer, revert), transaction, restored);
   }
 
   /** As in any revert, the keys that set one property get their former order. */

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reports the drafts that wait for approval, get it or skip it, the rollouts that end, and the
- * restarts that fail, from their records' versions.
+ * restarts and restores that fail, from their records' versions.
  */
 record RolloutNotices(StepRunner steps) implements Notice.Source {
   /** A reason up to where it quotes an instance or a schema, whose text can contain a value. */
@@ -42,7 +42,12 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
 
   /** These can share a revision with a change of the state, so their subjects name them. */
   private static final Set<String> FURTHER_EVENTS =
-      Set.of(Webhook.APPROVED, Webhook.APPROVAL_SKIPPED, MADE_PERMANENT, Webhook.RESTART_FAILED);
+      Set.of(
+          Webhook.APPROVED,
+          Webhook.APPROVAL_SKIPPED,
+          MADE_PERMANENT,
+          Webhook.RESTART_FAILED,
+          Webhook.RESTORE_FAILED);
 
   @Override
   public void scan(
@@ -120,7 +125,18 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             .isEmpty()) {
       events.add(MADE_PERMANENT);
     }
+    if (isOverdue(rollout)
+        && earlier
+            .flatMap(pair -> RolloutJson.rollout(pair, 0))
+            .filter(RolloutNotices::isOverdue)
+            .isEmpty()) {
+      events.add(Webhook.RESTORE_FAILED);
+    }
     return events;
+  }
+
+  private static boolean isOverdue(Rollout rollout) {
+    return rollout.draft().deadline().state() == Deadline.State.FAILING;
   }
 
   /** Who has cancelled its deadline without the approval that this needs. */
@@ -210,9 +226,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             rollout.draft().message(),
             permanent ? "its deadline was cancelled" : detail,
             // The record does not have the time of these events.
-            approved || permanent || event.equals(Webhook.RESTART_FAILED)
-                ? 0
-                : rollout.updatedMillis(),
+            approved || permanent || Webhook.isFailedUndo(event) ? 0 : rollout.updatedMillis(),
             "rollout/" + rollout.title() + "@" + rollout.draft().id(),
             approved ? rollout.draft().approver() : "",
             permanent
@@ -236,6 +250,9 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
   private static String detailOf(String event, Rollout rollout) {
     if (event.equals(Webhook.RESTART_FAILED)) {
       return ownWords(AutomaticRestarts.failureOf(rollout).orElseThrow());
+    }
+    if (event.equals(Webhook.RESTORE_FAILED)) {
+      return ownWords(rollout.draft().deadline().detail());
     }
     String reason = FURTHER_EVENTS.contains(event) ? "" : ownWords(rollout.reason());
     return DeadlineSteps.markOf(rollout.draft())

@@ -109,8 +109,7 @@ public final class SchemaCheck implements WriteCheck {
                     viewer,
                     WriteCost.requestBytes(write),
                     () ->
-                        work.run(
-                            viewer, request::isGone, store -> checkFully(store, viewer, write))))
+                        work.run(viewer, request::isGone, store -> checkFully(store, who, write))))
         .thenCompose(
             checked -> {
               Caller author = judge(who, checked.results);
@@ -225,8 +224,8 @@ public final class SchemaCheck implements WriteCheck {
         .toList();
   }
 
-  private Checked checkFully(StoreView store, Caller viewer, Operation write) {
-    FullCheck check = new FullCheck(store, cache, new Viewer(member.applier().auth(), viewer));
+  private Checked checkFully(StoreView store, Requester who, Operation write) {
+    FullCheck check = new FullCheck(store, cache, Viewer.of(member.applier().auth(), who));
     List<Write> writes = Write.outcomesOf(write, this::concerns);
     // The check of an earlier write may have read what this one was missing.
     if (new QuickCheck(cache, check.viewer()).accepts(writes)) {

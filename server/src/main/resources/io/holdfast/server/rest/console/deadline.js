@@ -9,7 +9,7 @@ import {rights} from './rights.js';
  * @typedef {{durationSeconds: number, state: string, dueAt?: string, detail?: string, cancelRequestedBy?: string,
  *   rollout?: string, properties?: string[]}} Deadline
  * @typedef {{name: string, draftId: string, layers: string[], reachedLayers: string[], author: string, approver?: string,
- *   deadline?: Deadline}} Rollout
+ *   deadline?: Deadline, revertedBy?: string}} Rollout
  */
 
 const MINUTES_MAX = 30 * 24 * 60;
@@ -112,7 +112,8 @@ function cancel(rollout, grants) {
  */
 export function deadlineSection(rollout, refresh) {
   const {deadline} = rollout;
-  if (!deadline) {
+  // After a revert, the deadline has nothing left to restore.
+  if (!deadline || (rollout.revertedBy && ['pending', 'failing'].includes(deadline.state))) {
     return undefined;
   }
   const {state, cancelRequestedBy: asker} = deadline;

@@ -17,7 +17,7 @@ const LABEL = 'Restart waiting instances';
 export function restartButtons(layers) {
   const permitted = [...new Set(layers)].filter(prefix => mayChange({prefix}));
   const needed = permitted.filter(layer => !placeOf(layer).profile || !permitted.includes(folderOf(placeOf(layer))));
-  return needed.map(layer => button(needed.length > 1 ? `${LABEL} of ${shownName(layer)}` : LABEL, () => restart(layer), {class: 'main'}));
+  return needed.map(layer => button(needed.length > 1 ? [`${LABEL} of `, shownName(layer)] : LABEL, () => restart(layer), {class: 'main'}));
 }
 
 /**

@@ -37,6 +37,9 @@ const INSTANCE_STATES = {
 
 const AWAITS_RESTART = ['waiting for a restart', 'warn'];
 
+/** The rollout says only how many instances lack its values, so none is shown as using them. */
+const REPORTING = ['reporting'];
+
 const readRollout = path => api.get(path, {}, AbortSignal.timeout(TIMEOUT_MILLIS));
 const differs = (one, other) => ['state', 'conflicts', 'rejection', 'draftId', 'needsApproval', 'mayApprove']
   .some(fact => JSON.stringify(one[fact]) !== JSON.stringify(other[fact]));
@@ -213,9 +216,9 @@ const stages = rollout => rollout.stages.length > 0 && [
 function instancesPart(part, current) {
   let shown = SHOWN_STEP;
   const made = part(() => {
-    const {state, target, instances, instanceCount, awaitingRestart, stillRunning} = current();
+    const {state, target, instances, instanceCount, awaitingRestart, stillRunning, unconfirmed} = current();
     const outdated = new Set((awaitingRestart ?? stillRunning)?.names);
-    const usualState = one => INSTANCE_STATES[state === 'completed' ? 'waiting' : one.state];
+    const usualState = one => (unconfirmed ? REPORTING : INSTANCE_STATES[state === 'completed' ? 'waiting' : one.state]);
     const stateOf = one => (outdated.has(one.name) && one.state === 'waiting' ? AWAITS_RESTART : usualState(one));
     return [
       bar(element('h2', {}, 'Instances'),

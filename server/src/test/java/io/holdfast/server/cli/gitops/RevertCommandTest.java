@@ -55,6 +55,18 @@ class RevertCommandTest extends GitOpsFixture {
   }
 
   @Test
+  void theStatusCountsTheInstancesThatHaveNotReported() {
+    Reports reports = publish("shed");
+    run(new RolloutCommand(), "revert", "shed", ROOT).exits(0);
+    reports.offerExit("a", store.put("other", "").revision(), "");
+    run(new RolloutCommand(), "status", "revert-shed", ROOT)
+        .exits(0)
+        .says("Instances that have not reported the stored values yet: 1");
+    run(new RolloutCommand(), "status", "revert-shed", "-w", "json", ROOT)
+        .says("\"unconfirmed\":1");
+  }
+
+  @Test
   void theUndoOfAnEditNamesItsProfileInTheAdvice() {
     run(new ConfigCommand(), "record-history", "config/", ROOT).exits(0);
     store.put(

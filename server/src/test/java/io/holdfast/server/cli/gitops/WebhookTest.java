@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.Drivers;
@@ -424,6 +425,21 @@ class WebhookTest extends GitOpsFixture {
     JsonObject failure = next("restart-failed");
     assertHeadline(failure, "have stopped. Instances may still run without the stored values.");
     assertTrue(failure.getString("detail").startsWith("timed out after 1 s"), failure::encode);
+  }
+
+  @Test
+  void aTeamHearsThatARestoreFails() throws Exception {
+    String heat = "config/kiln/heat";
+    store.put(heat, "hunter");
+    set("kiln", "rolled-back").exits(0);
+    Administration.of(store).schemas().set(heat, Bytes.utf8("{\"type\":\"integer\"}"));
+    admin("draft create hot --application=kiln --set=heat=900 --for=1s").exits(0);
+    admin("rollout start hot").exits(0);
+
+    JsonObject failure = next("restore-failed");
+    assertHeadline(failure, "is past its deadline, but its values cannot be restored.");
+    assertTrue(failure.getString("detail").contains("violate a schema"), failure::encode);
+    Administration.of(store).schemas().delete(heat);
   }
 
   @Test
