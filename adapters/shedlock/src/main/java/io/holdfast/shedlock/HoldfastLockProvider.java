@@ -32,7 +32,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
 
   static final SkippedRuns SKIPPED = new SkippedRuns(LOG::info, LOG::warn);
 
-  private static final Duration SLOW_CLAIM = Duration.ofSeconds(1);
+  private static final Duration SLOW_REQUEST = Duration.ofSeconds(1);
 
   private final JobClaims claims;
   private final HeldClaims held;
@@ -74,13 +74,14 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
       }
       throw failed("acquire", job, failure);
     } finally {
-      warnIfSlow(job, Duration.between(now, ClockProvider.now()));
+      warnIfSlow(job, now);
     }
   }
 
   /** Jobs can share a scheduler's thread, so the wait of one delays the others too. */
-  private static void warnIfSlow(String job, Duration waited) {
-    if (waited.compareTo(SLOW_CLAIM) > 0) {
+  private static void warnIfSlow(String job, Instant start) {
+    Duration waited = Duration.between(start, ClockProvider.now());
+    if (waited.compareTo(SLOW_REQUEST) > 0) {
       LOG.warn(
           "the job {} has waited {} ms for the store; Spring delays or skips the runs of this and other jobs that were due meanwhile. To wait less, lower requestTimeout",
           job,
@@ -103,18 +104,22 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
 
     @Override
     protected void doUnlock() {
+      Instant start = ClockProvider.now();
       claim.release(lockConfiguration.getUnlockTime());
+      warnIfSlow(lockConfiguration.getName(), start);
     }
 
     @Override
     protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
+      Instant start = ClockProvider.now();
       try {
-        return claim.until().isAfter(ClockProvider.now())
-                && claim.extend(extended.getLockAtMostUntil())
+        return claim.until().isAfter(start) && claim.extend(extended.getLockAtMostUntil())
             ? Optional.of(new HeldLock(extended, claim))
             : Optional.empty();
       } catch (HoldfastException failure) {
         throw failed("extend", extended.getName(), failure);
+      } finally {
+        warnIfSlow(extended.getName(), start);
       }
     }
   }

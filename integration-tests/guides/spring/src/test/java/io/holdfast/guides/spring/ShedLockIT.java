@@ -28,6 +28,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -196,7 +197,7 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
   }
 
   @Test
-  void aClaimThatMayHaveDelayedOtherRunsIsLogged() {
+  void eachWaitThatMayHaveDelayedOtherRunsIsLogged() {
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     Logger logger = (Logger) LoggerFactory.getLogger(HoldfastLockProvider.class);
@@ -204,13 +205,14 @@ class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
     try {
       LockProvider slow = withFault("range", () -> sleepFor(Duration.ofSeconds(3)));
       Duration atMost = Duration.ofMinutes(1);
-      assertTrue(slow.lock(lockConfig("rare", atMost, Duration.ofSeconds(30))).isPresent());
-      assertTrue(getLockProvider().lock(lockConfig("quick", atMost, Duration.ZERO)).isPresent());
+      SimpleLock rare = slow.lock(lockConfig("rare", atMost, Duration.ZERO)).orElseThrow();
+      rare.extend(atMost, Duration.ZERO).orElseThrow().unlock();
+      getLockProvider().lock(lockConfig("quick", atMost, Duration.ZERO)).orElseThrow().unlock();
     } finally {
       logger.detachAppender(log);
     }
     assertEquals(
-        List.of("the job rare has waited 3000 ms for the store"),
+        Collections.nCopies(3, "the job rare has waited 3000 ms for the store"),
         log.list.stream()
             .map(one -> one.getFormattedMessage().split(";", -1)[0])
             .filter(line -> line.startsWith("the job "))
