@@ -168,7 +168,8 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
   }
 
   private static HoldfastConfigSource source(ClassLoader loader, SourceSettings settings) {
-    MicroProfileStore store = LiveStores.acquire(loader, settings);
+    // Quarkus' two Configs can have different names for the instance, and still share a store.
+    MicroProfileStore store = LiveStores.acquire(loader, settings.withoutInstance());
     if (RuntimeKind.hasSmallRye()) {
       return ProvenanceConfigSource.of(store, settings.ordinal());
     }

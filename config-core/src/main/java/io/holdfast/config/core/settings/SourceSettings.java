@@ -144,6 +144,35 @@ public record SourceSettings(
             use == StoreUse.Extent.TEMPORARY));
   }
 
+  /** Returns the settings without the name that only {@link #shared} uses. */
+  public SourceSettings withoutInstance() {
+    return new SourceSettings(
+        url,
+        driverProperties,
+        layers,
+        documents,
+        startEmpty,
+        startupTimeout,
+        busyTimeout,
+        retains,
+        storeName,
+        lastGoodStart,
+        readOnly,
+        localCache,
+        savedValues,
+        savedValuesKey,
+        ordinal,
+        keysMax,
+        report,
+        rollouts,
+        restart,
+        listed,
+        schema,
+        coordinationProfile,
+        Optional.empty(),
+        temporary);
+  }
+
   /** The settings for the connection, locks, elections and services that are injected. */
   public SharedSettings shared() {
     ApplicationKeys keys = layers.application();
