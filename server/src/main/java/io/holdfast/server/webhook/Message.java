@@ -167,7 +167,7 @@ final class Message {
       case RUNNING -> " has stored its values, and instances are still being restarted.";
       case REQUIRED -> " has stored its values, but instances wait for a restart.";
       case UNKNOWN ->
-          " has stored its values. Instances that read them only at startup still need a restart.";
+          " has completed. Instances that read its values only at startup still need a restart.";
     };
   }
 

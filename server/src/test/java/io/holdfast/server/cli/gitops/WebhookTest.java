@@ -452,7 +452,9 @@ class WebhookTest extends GitOpsFixture {
     new Reports(store, "dock").offerExit("a");
     admin("rollout revert cranes").exits(0);
     JsonObject revert = next("completed");
-    assertHeadline(revert, "Instances that read them only at startup still need a restart.");
+    assertHeadline(
+        revert,
+        "has completed. Instances that read its values only at startup still need a restart.");
     assertEquals("unknown", revert.getString("restarts"));
   }
 
