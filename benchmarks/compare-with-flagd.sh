@@ -10,7 +10,7 @@ trap 'rm -rf "$work"' EXIT
 
 ./mvnw -B -ntp -q -f benchmarks/flagd dependency:copy-dependencies
 path="$work:benchmarks/target/flagd/*"
-# The provider needs no other module.
-"${bin}javac" -d "$work" -cp "$path" -processor org.openjdk.jmh.generators.BenchmarkProcessor \
+# The provider needs only the parser of flags from another module.
+"${bin}javac" -d "$work" -cp "$path" -sourcepath formats/src/main/java -implicit:class -processor org.openjdk.jmh.generators.BenchmarkProcessor \
   adapters/openfeature/src/main/java/io/holdfast/openfeature/*.java benchmarks/flagd/src/main/java/io/holdfast/benchmarks/flags/*.java
 "${bin}java" -cp "$path" org.openjdk.jmh.Main -foe true -jvmArgs -Djmh.shutdownTimeout=0 "$@" FlagBenchmark | tail -n 5
