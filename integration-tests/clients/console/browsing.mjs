@@ -59,17 +59,17 @@ await play({
   },
 
   async 'what a secret refers to is masked on every page, and a switch on none'() {
-    await put('config/kiosk/db.password', '${pg}');
-    await put('config/kiosk/pg', 'hunter5');
-    await put('config/kiosk/features.password-reset', 'true');
-    for (const address of ['properties/config/kiosk', 'folder/config/kiosk/', 'history/config/kiosk/', 'history-of/config/kiosk', 'text-of/config/kiosk',
-      'export/config/kiosk/', 'search/kiosk/', 'key/config/kiosk/pg', 'edit/config/kiosk/pg']) {
+    await put('config/turnstile/db.password', '${pg}');
+    await put('config/turnstile/pg', 'hunter5');
+    await put('config/turnstile/features.password-reset', 'true');
+    for (const address of ['properties/config/turnstile', 'folder/config/turnstile/', 'history/config/turnstile/', 'history-of/config/turnstile', 'text-of/config/turnstile',
+      'export/config/turnstile/', 'search/turnstile/', 'key/config/turnstile/pg', 'edit/config/turnstile/pg']) {
       await page.goto('about:blank');
       await open(address);
       await see(address.endsWith('/pg') ? /••••••••/ : /true/, main);
       await assertMasked();
     }
-    await call('kv/deleterange', {key: btoa('config/kiosk/'), range_end: btoa('config/kiosk0')});
+    await call('kv/deleterange', {key: btoa('config/turnstile/'), range_end: btoa('config/turnstile0')});
   },
 
   async 'a property is found in keys and documents'() {

@@ -182,7 +182,8 @@ class MapOrderIT extends WithStore {
     packaged("application.properties", "holdfast.config.report=true\nholdfast.config.version=1");
     change("holdfast.config.report=true", "holdfast.config.version=2");
     start();
-    await(() -> report().contains("holdfast.config.version"));
-    assertFalse(report().contains("holdfast.config.report"), report());
+    await(() -> report().contains("\"unchanged\",\"names\":[\"holdfast.config.report\"]"));
+    await(() -> report().contains("\"property\":\"holdfast.config.version\""));
+    assertFalse(report().contains("\"property\":\"holdfast.config.report\""), report());
   }
 }
