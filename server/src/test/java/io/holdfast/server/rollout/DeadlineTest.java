@@ -296,6 +296,16 @@ class DeadlineTest {
   }
 
   @Test
+  void aTemporaryListCanBeChangedLikeAnyProperty() throws Exception {
+    root.put(prod + "app.yaml", "hosts: [a]\n");
+    teams.protect(prod);
+    publish(KeyChange.put(prod + "app.yaml", "hosts: [a, b]\n"));
+    publishOther("more-", KeyChange.put(prod + "app.yaml", "hosts: [a, b, c]\n"), false);
+    assertEquals(
+        Optional.of("changed since, and not restored: hosts"), afterAnHour("restored").detail());
+  }
+
+  @Test
   void anUnprotectedProfileCannotMakeTheRestoreOfAProtectedOneInvalid() throws Exception {
     String dev = "config/" + name + ",dev/";
     root.put(prod + "times", "${usual}");

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.approval;
 
+import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
@@ -180,9 +181,10 @@ public final class DeadlineEffect {
     return Optional.empty();
   }
 
+  /** A list counts as one property, as it does for the restore. */
   private Set<String> differing(State from, State to, List<String> list) {
     Set<String> names = new TreeSet<>();
-    model.newValues(from, to, list).forEach(value -> names.add(value.name()));
+    model.newValues(from, to, list).forEach(value -> names.add(ListNames.root(value.name())));
     return names;
   }
 
