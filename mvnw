@@ -3,7 +3,15 @@
 # checks its SHA-512 and keeps it under ~/.m2/wrapper. Needs only a JDK.
 set -eu
 
-root=$(CDPATH='' cd "$(dirname "$0")" && pwd)
+self=$0
+while [ -L "$self" ]; do
+  link=$(readlink "$self")
+  case $link in
+    /*) self=$link ;;
+    *) self=$(dirname "$self")/$link ;;
+  esac
+done
+root=$(CDPATH='' cd -P "$(dirname "$self")" && pwd)
 properties="$root/.mvn/wrapper/maven-wrapper.properties"
 property() { sed -n "s/^$1=//p" "$properties"; }
 fail() { echo "mvnw: $*" >&2; exit 1; }

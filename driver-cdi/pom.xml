@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>holdfast-driver-cdi</artifactId>
-  <name>Holdfast driver in applications</name>
+  <name>Holdfast driver for CDI</name>
   <description>Injects the Holdfast driver into CDI applications</description>
 
   <properties>

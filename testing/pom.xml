@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>holdfast-testing</artifactId>
-  <name>Holdfast for tests of applications</name>
+  <name>Holdfast test support</name>
   <description>JUnit support that runs a Holdfast server for the tests of an application</description>
 
   <dependencies>

@@ -19,11 +19,24 @@ print(told.recv(4096).decode(), flush=True)' >told &
   expect '^hello$' "$("$root/holdfast" get greeting --print-value-only)"
 }
 
+# links_stay_inside FOLDER: each relative link in its Markdown files leads to a file of the package
+links_stay_inside() {
+  python3 - "$1" <<'PYTHON'
+import pathlib, re, sys
+links = [(page, link) for page in pathlib.Path(sys.argv[1]).rglob("*.md")
+         for link in re.findall(r"\]\(([^)#:]+)[#)]", page.read_text("utf-8"))]
+assert len(links) > 1000, len(links)
+broken = [f"{page}: {link}" for page, link in links if not (page.parent / link).exists()]
+assert not broken, "\n".join(broken)
+PYTHON
+}
+
 # leads_to_an_application FOLDER NOTICES: an unpacked program has the manual, the examples, the licenses and the libraries
 leads_to_an_application() {
   local version jar name group=$PWD/repository/io/holdfast
   version=$(sed -n 's/^version=//p' "$1/libraries/libraries.properties")
   test -s "$1/docs/README.md"
+  links_stay_inside "$1"
   cmp "$1/monitoring/alerts.yaml" "$1/k8s/chart/alerts.yaml"
   test -s "$1/k8s/example/shop.yaml"
   test -x "$1/mvnw"
@@ -44,6 +57,9 @@ leads_to_an_application() {
   [ -z "$(grep -E '<year> <(owner|copyright)' "$2")" ]
 
   expect "^Installed the Holdfast $version libraries" "$("$1/holdfast" install-libraries --local-repository repository)"
+  # A shell leaves a tilde after an equals sign as it is.
+  expect "already installed in $PWD/repository" \
+    "$(JAVA_OPTS=-Duser.home=. "$1/holdfast" install-libraries '--local-repository=~/repository')"
   # Everything that the BOM offers, and everything that an installed pom needs at run time.
   python3 - "$group" "$version" <<'PYTHON'
 import glob, os, sys, xml.etree.ElementTree as xml, zipfile

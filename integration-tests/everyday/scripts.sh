@@ -56,6 +56,10 @@ wrapper_installs_maven() {
   there checkout/mvnw second
   wait $!
   [ "$(ls .m2/wrapper/dists) $(ls .m2/wrapper/dists/*)" = 'apache-maven-1-holdfast bin' ]
+  ln -s checkout/mvnw link
+  ln -s "$PWD/link" tools/mvnw
+  there mvnw through-links
+  expect through-links "$(cat builds)"
   echo '@Tag("process") void works()' >checkout/server/src/test/java/SomeIT.java
   there checkout/check SomeIT#works
   expect 'verify .*-Dit.test=SomeIT#works' "$(cat builds)"

@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>holdfast-quarkus-deployment</artifactId>
-  <name>Holdfast for Quarkus at build time</name>
+  <name>Holdfast for Quarkus - Deployment</name>
   <description>The build steps and Dev Services of the Holdfast extension for Quarkus</description>
 
   <dependencies>

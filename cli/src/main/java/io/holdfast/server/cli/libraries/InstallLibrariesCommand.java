@@ -65,7 +65,7 @@ public final class InstallLibrariesCommand implements Callable<Integer> {
     Path userHome = Path.of(System.getProperty("user.home"));
     Path repository =
         localRepository != null
-            ? localRepository.toAbsolutePath().normalize()
+            ? expandTilde(localRepository, userHome).toAbsolutePath().normalize()
             : MavenSettings.localRepository(userHome, System.getenv());
     try {
       // A wrong directory is reported before a build of several minutes.
@@ -88,6 +88,13 @@ public final class InstallLibrariesCommand implements Callable<Integer> {
           "Check that the installation is complete and that the repository is a writable directory,"
               + " or choose another with --local-repository.");
     }
+  }
+
+  /** Replaces a leading {@code ~}, which shells leave as it is in {@code --option=~/path}. */
+  private static Path expandTilde(Path directory, Path userHome) {
+    return directory.startsWith("~")
+        ? userHome.resolve(Path.of("~").relativize(directory))
+        : directory;
   }
 
   private Libraries libraries(Path home) throws IOException, InterruptedException {

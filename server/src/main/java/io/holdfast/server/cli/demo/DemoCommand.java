@@ -27,7 +27,10 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "demo",
-    description = "Run a server and a sample application with live configuration.",
+    description = {
+      "Run a server and a sample application with live configuration.",
+      "It needs a clone of the sources. In a package, run the examples as its README.txt describes."
+    },
     footer = {
       "",
       "Examples:",
