@@ -84,7 +84,10 @@ final class Coercion {
         : DECIMAL.matcher(text).matches() ? Double.parseDouble(text) : Double.NaN;
   }
 
-  /** Reads the number that a value starts with, as addition and multiplication do. */
+  /**
+   * Reads the number that a value starts with: "12px" gives 12. JsonLogic's {@code +} and {@code *}
+   * convert their arguments this way.
+   */
   static double leadingNumber(Object value) {
     if (value instanceof Number number) {
       return number.doubleValue();

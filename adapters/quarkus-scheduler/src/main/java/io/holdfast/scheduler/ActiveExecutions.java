@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** The executions that this instance is claiming or running. Thread-safe. */
+/**
+ * The executions of scheduled jobs that this instance is running, or is asking the store for the
+ * right to run. Thread-safe.
+ */
 final class ActiveExecutions {
   /**
    * Held weakly, because no event reports the end of a job whose {@code CompletionStage} never

@@ -147,16 +147,16 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
       }
     } catch (HoldfastException failure) {
       SKIPPED.report(job, Reason.ERROR, failure.getMessage());
-      // Retry soon: if this was the trigger's first firing after startup, the job may be due long
-      // before it fires again.
+      // Make the trigger fire again soon. Each instance counts the interval from its own start, so
+      // after a restart the job may be due long before the trigger's next regular firing.
       fireBy(trigger, next, Instant.now().plus(RETRY).truncatedTo(ChronoUnit.SECONDS));
     }
     return false;
   }
 
   /**
-   * Returns when the job is next due: when the last run's claim expires, or one period after that
-   * run began if this is earlier, as it is after the job's interval was shortened.
+   * Returns when the job is next due. That is normally the end time that was stored for the last
+   * run. If the job's interval has been shortened since, it is one new period after that run began.
    */
   private static Instant due(Claim last, Duration period) {
     return Collections.min(List.of(last.until(), last.from().plus(period)));
@@ -175,16 +175,16 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
   }
 
   /**
-   * Returns how long the claim on an execution lasts. For an interval job, it lasts until the next
-   * execution. For a cron job it lasts one second, because a longer claim would skip a run after
-   * the job is rescheduled to an earlier time.
+   * Returns for how long one execution keeps all instances from running the job again. For an
+   * interval job, that is until the next execution. For a cron job it is one second, because a
+   * longer time would skip a run after the job is rescheduled to an earlier time.
    */
   private static Duration period(Trigger trigger, Instant tick, Instant next) {
     if (isCron(trigger)) {
       return RESOLUTION;
     }
-    // Handling an earlier execution may just have moved the next fire time, so use at least the
-    // interval.
+    // The time from tick to next can be less than the interval, because fireBy() may just have
+    // moved the next firing for an earlier execution. So use at least the interval.
     Duration interval = IntervalTriggers.interval(trigger).orElse(Duration.ZERO);
     return Collections.max(List.of(RESOLUTION, interval, Duration.between(tick, next)))
         .truncatedTo(ChronoUnit.SECONDS);
@@ -212,8 +212,9 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
   }
 
   /**
-   * Reports a claimed execution that was skipped: the scheduler applies {@code concurrentExecution
-   * = SKIP} after the claim.
+   * Reports an execution that this instance won the right to run, but that the scheduler then
+   * skipped because the previous one is still running. The scheduler checks {@code
+   * concurrentExecution = SKIP} only after it has called this predicate.
    */
   void skipped(@Observes(notifyObserver = IF_EXISTS) SkippedExecution event) {
     if (active.end(event.getExecution())) {

@@ -12,13 +12,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
-/** Releases this instance's locks, and keeps a closing connection open for that. Thread-safe. */
+/**
+ * Tracks and releases the ShedLock locks that this instance holds. At shutdown, it briefly delays
+ * closing the connection, so that the locks can still be released. Thread-safe.
+ */
 final class HeldClaims {
   private static final Logger LOG = HoldfastLockProvider.LOG;
 
   /**
-   * How long shutdown waits for a lock's release. It is shorter than the time that a closing
-   * connection waits, to leave time to log the outcome.
+   * How long shutdown waits for a lock's release. The connection waits only a limited time for this
+   * class before it closes. This value is shorter, which leaves time to log the outcome.
    */
   private static final long SHUTDOWN_SECONDS = 4;
 
@@ -43,8 +46,8 @@ final class HeldClaims {
   }
 
   /**
-   * Returns when a stored claim ends. If this instance has released it but is still retrying that
-   * write, returns the end that the release will store.
+   * Returns when the lock that is stored for a job expires. If this instance has released that lock
+   * but is still retrying the write, returns the expiry time that the write will store.
    */
   Instant endOf(String job, Claim stored) {
     return Optional.ofNullable(latest.get(job))

@@ -55,8 +55,9 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
 
   @Override
   public Optional<SimpleLock> lock(LockConfiguration lock) {
-    // Read the time before contacting the store. If a failover delays the request, a lock that
-    // another instance has released meanwhile still counts as held, so the job does not run twice.
+    // Read the time before contacting the store, and judge the stored lock by that time. A failover
+    // may delay the request until another instance has run the job and released its lock. That lock
+    // had not expired yet at this time, so the job does not run twice.
     Instant now = ClockProvider.now();
     String job = lock.getName();
     JobClaims.Claim wanted = JobClaims.Claim.of(now, lock.getLockAtMostUntil());
@@ -72,7 +73,8 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
     } catch (HoldfastException failure) {
       SKIPPED.report(job, SkippedRuns.Reason.ERROR, failure.getMessage());
       if (failure.outcomeUnknown()) {
-        // The claim may have been stored, and would then block later runs too, so release it.
+        // The lock may have been stored despite the error, and would then block later runs of the
+        // job too. So release it.
         held.add(job, wanted).releaseInBackground(now);
       }
       throw failed("acquire", job, failure);

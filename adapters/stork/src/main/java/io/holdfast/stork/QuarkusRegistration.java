@@ -144,8 +144,9 @@ final class QuarkusRegistration {
   }
 
   /**
-   * Deregisters at shutdown if the application has disabled {@code ShutdownDelayInitiatedEvent},
-   * which comes earlier. The HTTP server has already stopped by now.
+   * Deregisters this instance if that has not happened yet. Normally the earlier {@code
+   * ShutdownDelayInitiatedEvent} does so, but an application can disable that event. The HTTP
+   * server has already stopped by now.
    */
   void shutdown(@Observes ShutdownEvent event) {
     stop(false);

@@ -36,7 +36,10 @@ final class StorkDiscovery implements ServiceDiscoveryLoader {
     this.coordination = coordination;
   }
 
-  /** Returns the {@link Coordination} bean. If no store is in use, logs the consequence instead. */
+  /**
+   * Returns the {@link Coordination} bean. If no store is in use, returns empty and logs a warning
+   * that starts with {@code consequence}, which says what will not work.
+   */
   static Optional<Coordination> find(Instance<Coordination> coordination, String consequence) {
     try {
       return Optional.of(coordination.get());

@@ -26,8 +26,8 @@ public final class PlainCommand {
   }
 
   /**
-   * Creates the commands of other packages, such as {@code member list}, that take only connection
-   * options and an output format.
+   * Creates commands that are defined in other packages, such as {@code member list}, so that they
+   * too can run without picocli. They take only connection options and an output format.
    */
   public interface Others {
     Optional<Callable<Integer>> named(

@@ -24,7 +24,8 @@ final class AccidentLog {
 
   private final String store;
 
-  // What was logged last, so that the same message is not repeated.
+  // The layers that were last logged as lost by the store, and the IDs of the clusters that were
+  // logged as the wrong store. They keep the same message from being repeated.
   private Set<String> retained = Set.of();
   private final Set<Long> wrongClusters = new HashSet<>();
 

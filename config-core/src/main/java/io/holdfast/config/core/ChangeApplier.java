@@ -58,16 +58,17 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
   private volatile Optional<ChangeLoop> loop = Optional.empty();
 
   /**
-   * The last result of the loop. Used by the starting thread, and then by the one that applies
-   * changes.
+   * The latest result of the {@link ChangeLoop}. Accessed first by the thread that starts the
+   * application, and afterwards only by the thread that applies changes.
    */
   private ChangeLoop.Result last;
 
   protected abstract List<? extends LiveStore> stores();
 
   /**
-   * Returns the key under which this applier's outcome is kept apart from those of other appliers
-   * of the same store. The default is the store itself, which suits a single applier.
+   * Returns the map key under which the store records this applier's outcome (rejected values,
+   * required restarts). If several appliers use one store, each needs its own key. The default, the
+   * store itself, suits a single applier.
    */
   protected Object part(LiveStore store) {
     return store;
@@ -140,8 +141,9 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
     for (LiveStore store : stores()) {
       next = next.withKeys(store.problems());
     }
-    // Do not check for partly invalid values at startup. The check looks up properties, and would
-    // be mistaken for application code that reads them only once and so needs a restart.
+    // Skip the check for partly invalid values during startup. The check looks up properties, and a
+    // lookup at startup would be mistaken for application code that reads a property only once.
+    // Later changes to that property would then be reported as needing a restart.
     if (loop.isPresent()) {
       next = next.withKeys(partlyApplied());
     }
@@ -174,10 +176,12 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
   }
 
   /**
-   * Reports a property as rejected while the application leaves out invalid parts of its value.
+   * Registers a check for a property of which the application may use only a part, as when it skips
+   * one invalid feature flag. While the check returns a reason, the property is reported as
+   * rejected.
    *
-   * @param problem supplies the reason after each change; any text after a colon is kept out of the
-   *     report to the store
+   * @param problem called after each change; returns the reason, or empty if the whole value is
+   *     used. Any text after a colon is kept out of the report to the store.
    */
   public final void reportPartialUse(String property, Supplier<Optional<String>> problem) {
     partialUses.put(property, problem);

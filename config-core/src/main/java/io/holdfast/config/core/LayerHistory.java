@@ -32,10 +32,12 @@ record LayerHistory(Connection connection, Retention retention, String layer) {
   }
 
   /**
-   * Checks whether a layer that is empty at the revision {@code listed} had keys earlier, which
-   * proves that they were deleted and not lost. It first reads the last revision that the
-   * application saw. A restored store may lack that, so it then reads the revision that created the
-   * keys, or the oldest one that is not compacted.
+   * Checks whether a layer that is empty at the revision {@code listed} had keys earlier in this
+   * store's history. If so, they were deleted on purpose, and not lost in a restore.
+   *
+   * <p>It first reads the layer at the last revision that the application saw. A restored store may
+   * not have that revision. So if no keys are found, it reads the revision that created the keys
+   * or, if that is compacted, the oldest readable one.
    */
   private CompletableFuture<Past> beforeEmptyAt(long listed) {
     long created = Math.max(1, retention.firstCreationIn(layer));

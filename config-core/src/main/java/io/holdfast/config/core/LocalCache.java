@@ -22,9 +22,10 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 
 /**
- * Finds the files of an application's local cache. With {@code local-cache}, a user's instances
- * share a private directory if they read the same keys of the same store, so a new instance finds
- * the latest values that any of them has applied.
+ * Finds the files of an application's local cache. With the setting {@code local-cache}, instances
+ * share a directory if they run as the same OS user and read the same keys of the same store. The
+ * directory is private to that user. A new instance thus finds the latest values that any of them
+ * has applied.
  */
 final class LocalCache {
   private static final System.Logger LOG = Loggers.named("LocalCache");

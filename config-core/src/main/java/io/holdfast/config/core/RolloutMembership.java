@@ -45,11 +45,12 @@ public final class RolloutMembership {
   }
 
   /**
-   * Offers this starting instance to the rollouts that select starting instances, and applies their
-   * changes. Blocks.
+   * Asks whether a rollout wants this instance to start with its changes, and applies them if so.
+   * Blocks.
    *
-   * @param earlier the membership of a {@code Config} that this application created earlier in its
-   *     startup; the rollouts that selected it are taken over unless the application has started
+   * @param earlier present if the application has already created another {@code Config} during
+   *     this startup, and then that one's membership. The rollouts that selected it are taken over,
+   *     unless the application has started.
    */
   void joinAtStart(Optional<RolloutMembership> earlier, Duration patience) {
     if (earlier.isEmpty()) {
@@ -63,8 +64,8 @@ public final class RolloutMembership {
   }
 
   /**
-   * Returns a future that is incomplete while a rollout has selected this starting instance, but
-   * {@link #attach} has not been called yet.
+   * Returns a future that completes when {@link #attach} is called, if the instance is starting
+   * with a rollout's changes. Otherwise the future is already complete.
    */
   public CompletableFuture<Void> pendingStart() {
     return present()

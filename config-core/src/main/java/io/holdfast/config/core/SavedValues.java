@@ -121,8 +121,9 @@ final class SavedValues {
     if (isAftermath(before.source(), after.source())) {
       return;
     }
-    // Shift the backups only up to the first missing one, so that a repeatedly failing write does
-    // not evict the older ones.
+    // Make room for the new backup by renaming each one to the next older name, but stop at the
+    // first name that is free. If the write below keeps failing, the first name stays free, so the
+    // retries do not push out the older backups.
     int gap = 0;
     while (gap < PREVIOUS.size() - 1 && Files.exists(previous(gap))) {
       gap++;
@@ -138,8 +139,9 @@ final class SavedValues {
   }
 
   /**
-   * Returns whether a new backup is unnecessary: the newest is less than an hour old, and has all
-   * keys that are lost now, or at least twice as many keys as the new one would.
+   * Returns whether to skip a new backup because the newest backup already covers this loss of
+   * keys. That backup must be less than an hour old. It must also contain all keys that are lost
+   * now, or have at least twice as many keys as the new backup would.
    */
   private boolean isAftermath(SourceKeys before, SourceKeys after) throws IOException {
     try {

@@ -18,10 +18,13 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
- * One attempt of an application to start, for {@code on-failed-start=last-good}. If its values are
- * untried, or are the fallback to the last successful start, live changes are withheld until the
- * attempt ends, so that the result applies to exactly these values. A dedicated thread records the
- * result in the {@link StartJournal}. Thread-safe.
+ * One attempt of an application to start. It supports {@code on-failed-start=last-good}, with which
+ * an application that fails to start falls back to the values of its last successful start.
+ *
+ * <p>If the application starts with values that are not yet known to work, or with those fallback
+ * values, live changes are withheld until the attempt ends. Its success or failure then applies to
+ * exactly these values. A dedicated thread records the result in the {@link StartJournal}.
+ * Thread-safe.
  */
 public final class StartAttempt {
   /** How long a program must run to count as started if no container reports its start. */
@@ -128,8 +131,9 @@ public final class StartAttempt {
   }
 
   /**
-   * Returns whether the application starts with the values of the last successful start, and gets
-   * the current ones immediately afterwards, because {@code started-after} is not set.
+   * Returns whether the application uses the values of the last successful start only until it has
+   * started, and then switches to the current values at once. That is so if it has fallen back to
+   * those values and the setting {@code started-after} does not add a delay.
    */
   public boolean isBriefFallback() {
     return kind == Kind.FALLBACK && settings.startedAfter().isEmpty();
@@ -147,8 +151,9 @@ public final class StartAttempt {
   }
 
   /**
-   * Returns the properties that have changed since the last successful start, whose values this
-   * instance has fallen back to. Those that were changed back since are omitted.
+   * Returns the properties for which this instance, having fallen back to the last successful
+   * start, uses an older value than the store has. A property that has since been changed back to
+   * the older value is omitted.
    */
   List<String> between(ConfigSnapshot current) {
     return between.stream().filter(name -> values.differsIn(name, current)).toList();
@@ -207,8 +212,9 @@ public final class StartAttempt {
 
   /**
    * Ends this start attempt because the application stops. If the stop is orderly and the program
-   * has ended by itself, it is recorded as a job, which never falls back to earlier values. A
-   * second caller waits for the first.
+   * has ended by itself, rather than being stopped from outside, the program is recorded as a batch
+   * job. Later runs of a batch job never fall back to earlier values. A concurrent call waits for
+   * the first one to finish.
    */
   public synchronized void stop(boolean orderly) {
     if (isStopped()) {

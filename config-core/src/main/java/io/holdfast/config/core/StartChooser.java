@@ -23,8 +23,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Begins a {@link StartAttempt}, and chooses whether to record it in the store or in a local file.
- * The file is only for stores that have no command to purge old values, because such a purge would
- * miss the copies in the file.
+ * The record includes configuration values. So the file is not used with a store that can purge old
+ * values, because a purge would miss the copies in the file.
  */
 record StartChooser(Connection connection, SourceSettings settings, SavedValuesEnvelope seal) {
   private static final System.Logger LOG = Loggers.named("StartAttempt");
@@ -150,9 +150,10 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
   }
 
   /**
-   * Returns the application version under which starts are recorded. A program that has once exited
-   * by itself is recorded as a batch job, and never falls back to earlier values. Declaring it a
-   * service adds a suffix to the version, so that this record no longer applies.
+   * Returns the application version under which start attempts are recorded. It gets a suffix if
+   * the settings declare the program to be a service. This gives it a fresh history, in case it
+   * once exited by itself and was recorded as a batch job, which never falls back to earlier
+   * values.
    */
   private String version() {
     StartSettings own = settings.lastGoodStart().orElseThrow();

@@ -92,8 +92,8 @@ final class StartHold {
   }
 
   /**
-   * Returns the properties that have changed since the last successful start, if this instance has
-   * fallen back to its values; see {@link StartAttempt#between}.
+   * Returns the properties for which this instance uses an older value than the store has, because
+   * it fell back to the last successful start; see {@link StartAttempt#between}.
    */
   List<String> between(ConfigSnapshot inEffect) {
     return attempt

@@ -28,9 +28,10 @@ record StoreJournal(StartCalls calls, StartCalls.Attempt attempt, SourceSettings
   @Override
   public StartJournal.Choice begin() throws InterruptedException {
     StartCalls.Advice advice = calls.begin(attempt, 0, false);
-    // WAIT means that other instances with unfinished starts must show that they are still alive.
-    // Only the sleeps count toward their timeout, because they cannot send heartbeats while the
-    // store is slow or has no leader.
+    // The verdict WAIT means that other instances have unfinished starts, and the store does not
+    // know yet whether they have failed. They have until SILENCE has passed to send a heartbeat.
+    // Count only the time slept here, not the time spent in calls: while the store is slow or has
+    // no leader, they cannot send heartbeats either.
     long waitedMillis = 0;
     while (Verdict.valueOf(advice.verdict()) == Verdict.WAIT) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

@@ -229,8 +229,9 @@ final class StoreWatch {
     private void passOn(WatchResync listing, Map<String, Past> pasts) {
       ConfigSnapshot before = receiver.stored();
       Retention.Step<KeyValue> step = retention.listed(listing, cluster.id(), pasts);
-      // Also treat the store as replaced after a connection to a wrong one, because this instance's
-      // status report and schema may have been written there.
+      // Also treat the store as replaced if this instance was connected to a store with the wrong
+      // name in between. Its status report and schema may have been written to that store instead
+      // of this one.
       boolean replaced =
           wrongListings > 0 || step.accident().equals(Optional.of(Accident.REPLACED));
       wrongListings = 0;

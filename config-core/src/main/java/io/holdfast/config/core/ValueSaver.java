@@ -119,7 +119,10 @@ public final class ValueSaver implements AutoCloseable {
     }
   }
 
-  /** From now on, only values passed to {@link #save} are cached, not those of {@link #offer}. */
+  /**
+   * Declares that the application validates changes itself. From now on, values are cached only
+   * when it accepts them with {@link #save}, and no longer when they arrive through {@link #offer}.
+   */
   public synchronized void leaveToFollower() {
     judge = Judge.FOLLOWER;
     timeout.complete(false);
@@ -182,7 +185,8 @@ public final class ValueSaver implements AutoCloseable {
   }
 
   /**
-   * Whether the rollout overrides a stored value that was never accepted. Such a value may be the
+   * Returns whether a rollout overrides a stored value that the application has never accepted. The
+   * cache holds the stored values without the rollout's changes. The overridden value may be the
    * faulty one that the rollout repairs, so it must not be cached.
    */
   private boolean hidesUntriedValue(ConfigSnapshot inEffect) {

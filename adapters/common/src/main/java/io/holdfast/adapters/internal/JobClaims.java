@@ -26,10 +26,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
- * Records who may run each job, and until when. Thread-safe.
+ * Records which instance may run each scheduled job, and until when. That record is called a claim,
+ * and works like a lock with an expiry time. Thread-safe.
  *
- * <p>A job is one key, which is changed only by compare-and-swap. It has no lease, because a claim
- * must outlive the process that made it.
+ * <p>Each job has one key, which holds its claim and is changed only by compare-and-swap. The key
+ * has no lease, because a claim must outlive the process that made it.
  */
 public final class JobClaims {
   private static final int FAILURES_MAX = 3;
@@ -62,7 +63,8 @@ public final class JobClaims {
   }
 
   /**
-   * Claims a job if it has no claim, or one that {@code isOver} accepts.
+   * Tries to store {@code wanted} as the job's claim, which lets the caller run the job. It
+   * succeeds if the job has no claim yet, or if {@code isOver} says that its claim has expired.
    *
    * @param retryUntil limits retries, so that frequent jobs do not pile up in an outage
    * @return the job's claim afterwards, which is {@code wanted} if the caller may run the job
@@ -158,8 +160,8 @@ public final class JobClaims {
   }
 
   /**
-   * Retries a read until the time limit, because a scheduler drops the runs that are due while it
-   * waits.
+   * Repeats a failed read, and throws the earlier failure if there is no response by {@code limit}.
+   * The wait is limited because a scheduler drops the runs that become due while it is blocked.
    */
   private RangeResult readAgain(RangeRequest read, Instant limit, HoldfastException earlier) {
     Future<RangeResult> result = connection.async().range(read).toCompletableFuture();

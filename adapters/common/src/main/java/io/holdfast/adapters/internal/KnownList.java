@@ -18,8 +18,8 @@ final class KnownList<T> {
   private static final System.Logger LOG = System.getLogger(ServiceLists.class.getName());
 
   /**
-   * How long to wait for the store before using the local cache: the minimum if the store is
-   * unreachable, the maximum if it is only slow, because a cached list can be days old.
+   * How long to wait for an unreachable store before using the local cache. A store that is only
+   * slow gets {@link #SECONDS_MAX} instead, because a cached list can be days old.
    */
   private static final int SECONDS_MIN = 2;
 

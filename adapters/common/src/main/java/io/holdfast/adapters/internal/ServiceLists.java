@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 
 /**
  * Caches the instances of each service that is looked up, and the names of all services, and keeps
- * them current with watches. The {@code Coordination} closes the watches of instances. Thread-safe.
+ * them current with watches. Thread-safe.
+ *
+ * <p>{@link #close} ends only the watch on the names. The watches on instances end when the {@code
+ * Coordination} that opened them is closed.
  */
 public final class ServiceLists implements AutoCloseable {
   static final String SECURE = "secure";

@@ -6,8 +6,9 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * Logs and counts the runs of scheduled jobs that are skipped although no other instance has
- * claimed them.
+ * Logs and counts the runs of scheduled jobs that this instance skips for an unusual reason, such
+ * as a store error or a shutdown. The normal case, in which another instance runs the job, is not
+ * reported.
  */
 public final class SkippedRuns {
   /** Why a run was skipped. The lower-case name is the value of the metric's tag {@code reason}. */

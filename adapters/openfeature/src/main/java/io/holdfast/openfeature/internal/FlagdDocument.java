@@ -19,8 +19,9 @@ public record FlagdDocument(FlagDefinitions definitions) {
   private static final ThreadLocal<Boolean> FIRST_VALUE = new ThreadLocal<>();
 
   /**
-   * Supplies the current flag definitions. It is not a lambda, because Holdfast's bytecode analysis
-   * could mistake that for a property that is read only once, at startup.
+   * Supplies the current flag definitions. This is a record and not a lambda because Holdfast
+   * analyzes bytecode to find properties that are read only at startup. With a lambda, it could
+   * wrongly conclude that {@code flagd} is one of them.
    */
   record Current(Supplier<FlagdDocument> document) implements Supplier<FlagDefinitions> {
     @Override

@@ -15,15 +15,15 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * Adds the OpenFeature provider to a Spring Boot application. The starter rejects a change whose
- * flag definitions cannot be converted.
+ * Adds the OpenFeature provider to a Spring Boot application. If the property {@code flagd} is
+ * changed to invalid flag definitions, Holdfast's Spring Boot starter rejects that change.
  */
 @AutoConfiguration
 @ConditionalOnClass(LiveValue.class)
 final class FlagsAutoConfiguration {
   /**
-   * Holds the live flag definitions. It is not a {@code Supplier}, which the application's own
-   * injection points could match.
+   * Wraps the live flag definitions for use as a bean. The wrapper does not implement {@code
+   * Supplier}, so that Spring does not inject it where the application asks for a {@code Supplier}.
    */
   record Source(Live<FlagdDocument> document) {}
 

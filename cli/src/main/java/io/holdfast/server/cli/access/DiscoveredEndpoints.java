@@ -13,10 +13,11 @@ final class DiscoveredEndpoints {
   private DiscoveredEndpoints() {}
 
   /**
-   * Looks up the endpoints in DNS; empty without the option, or when endpoints come from a source
-   * of higher precedence.
+   * Looks up the endpoints in DNS. Returns empty if {@code --discovery-srv} is not set, or if
+   * {@code --endpoints} is set in a source of higher precedence.
    *
-   * @param tlsOnly whether a CA or certificate was given, which DNS must not be able to bypass
+   * @param tlsOnly whether to accept only TLS endpoints. It is set if a CA or certificate was
+   *     given, so that a DNS response cannot switch the connection to plain text.
    * @throws CommandFailure when the options are invalid or nothing is found
    */
   static Optional<Value> find(OptionValues options, boolean tlsOnly) {

@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * {@code holdfast defrag --erase}: erases removed values and old plaintext from the files of each
- * member in turn, and reports the files that may still contain some.
+ * {@code holdfast defrag --erase}: goes through the members one at a time, and erases two things
+ * from their data files: values that were removed, and the plaintext of values that are encrypted
+ * now. Reports the files that may still contain such data.
  */
 final class ClusterErasure {
   private final StoreOptions options;

@@ -31,9 +31,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Rewrites, with unchanged values, the keys of a layer that set the same property. The newer key
- * can decide the property's value, so the lowest-priority key goes first, and each transaction also
- * rewrites the keys that must stay newer. No property changes even for a moment.
+ * Rewrites keys with unchanged values where several keys of a layer set the same property.
+ *
+ * <p>Among such keys the most recently written one can win, so rewriting them in an arbitrary order
+ * could change the property's value. This class starts with the key of the lowest priority. In the
+ * same transaction, it rewrites the keys that must stay newer than that key. So no property
+ * changes, even for a moment.
  */
 final class ContestedRewrite {
   private static final int ATTEMPTS_MAX = 10;
@@ -74,8 +77,8 @@ final class ContestedRewrite {
   }
 
   /**
-   * Returns whether this class, and not the caller, rewrites a key. The first call for a layer
-   * rewrites that layer's keys that set the same property.
+   * Returns whether this class rewrites the key, so that the caller must skip it. As a side effect,
+   * the first call for any key of a layer rewrites that layer's keys that compete for a property.
    */
   boolean handles(Bytes key) {
     layers

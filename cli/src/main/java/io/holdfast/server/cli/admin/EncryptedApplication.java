@@ -18,8 +18,9 @@ import java.util.Optional;
 record EncryptedApplication(ApplicationKeys keys) {
   /**
    * Returns the application that all keys under a prefix belong to, such as {@code shop} for {@code
-   * config/shop/db/}. A folder outside the root of the layers ({@code config/} by default) is taken
-   * for an application only if it has profiles.
+   * config/shop/db/}. Applications normally live under one root prefix, {@code config/} by default.
+   * A prefix elsewhere, such as {@code settings/shop/}, counts as an application only if it has
+   * profiles, such as {@code settings/shop,prod/}.
    */
   static Optional<EncryptedApplication> around(String prefix, Layers layers, Connection store) {
     String folder = prefix.endsWith(",") ? prefix.substring(0, prefix.length() - 1) + "/" : prefix;
@@ -30,8 +31,8 @@ record EncryptedApplication(ApplicationKeys keys) {
   }
 
   /**
-   * Returns the application that a folder would belong to if it were a layer, such as {@code shop}
-   * for {@code settings/shop,prod/}.
+   * Reads the last segment of a key prefix as a layer name, and returns that layer's application.
+   * For example, {@code settings/shop,prod/} gives {@code shop}.
    */
   private static Optional<EncryptedApplication> ofFolder(String folder) {
     String parent = folder.substring(0, folder.lastIndexOf('/', folder.length() - 2) + 1);

@@ -114,8 +114,8 @@ public final class EncryptionCommand extends Group {
   static void encryptNewValues(Connection connection, EncryptedApplication application) {
     Encryption encryption = Administration.of(connection).encryption();
     try {
-      // Fail early on an earlier release: only members that support this call also encrypt the
-      // application's records, such as its schemas and rollouts.
+      // This call also serves as a version check, before encryption is enabled. A member that does
+      // not support it would not encrypt the application's schemas and rollouts either.
       encryption.rewriteSchemas(application.keys().target());
     } catch (HoldfastException failed) {
       if (!ValueRewrite.needsUpgrade(failed)) {

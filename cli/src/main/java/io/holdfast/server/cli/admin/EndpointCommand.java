@@ -230,7 +230,8 @@ public final class EndpointCommand extends Group {
     try {
       member.get("health");
     } catch (HoldfastException refused) {
-      // A permission error is also a response that required a quorum.
+      // "Permission denied" counts as healthy, because the member needed a quorum for that response
+      // too.
       if (refused.errorState() != ErrorState.PERMISSION_DENIED) {
         throw refused;
       }

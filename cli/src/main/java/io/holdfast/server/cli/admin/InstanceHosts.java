@@ -75,7 +75,10 @@ final class InstanceHosts {
     }
   }
 
-  /** Fails unless each instance of a draft can be restarted on its own. */
+  /**
+   * Fails unless the instances that a draft affects can be restarted one by one. There must be at
+   * least one running instance, and each must report a usable host name that no other one has.
+   */
   static void check(Rollout draft) {
     checkComplete(draft);
     if (running(draft).isEmpty()) {

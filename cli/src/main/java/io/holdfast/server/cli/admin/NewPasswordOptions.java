@@ -15,7 +15,8 @@ final class NewPasswordOptions {
       description = "The new password. It is visible in the process list.")
   private String text;
 
-  // Null if not given, because picocli sets a bare switch to the opposite of its default.
+  // Null if the option is not given. It cannot default to true, because picocli would then read a
+  // bare --interactive as the opposite of the default, false.
   @Option(
       names = "--interactive",
       description = "--interactive=false is the same as --new-password-file -.")

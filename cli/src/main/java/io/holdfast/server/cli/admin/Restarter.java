@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 
 /**
  * Restarts application instances one at a time, so that they start with a rollout's change, or
- * without it after a rollback. A restarted instance is recognized by its new ID, because a pod
- * returns under another name and a machine under the same.
+ * without it after a rollback. A restarted instance is recognized by its new ID. Its name is of no
+ * use for that: a pod comes back under a new name, while a machine keeps its old one.
  */
 final class Restarter {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(5);
@@ -126,9 +126,9 @@ final class Restarter {
   }
 
   /**
-   * Returns the next instance to restart, or empty unless the current stage needs another instance
-   * and all that already have the change are healthy. Instances that started during the rollout
-   * come last.
+   * Returns the next instance to restart. Returns empty if the current stage needs no further
+   * instance, or if one that already has the change is not healthy. Instances that started during
+   * the rollout are picked last.
    */
   private Optional<Instance> candidate() {
     List<Instance> running = InstanceHosts.running(rollout);
@@ -216,8 +216,8 @@ final class Restarter {
   }
 
   /**
-   * Waits until no other instance reports the same host. A crashed instance's report stays beside
-   * its successor's until its lease expires.
+   * Waits until no other instance reports the same host as this one. After a crash, the old and the
+   * new process are both listed until the old one's lease expires.
    */
   private void awaitAlone(Instance instance) {
     long sinceNanos = store.nanoTime();
@@ -258,7 +258,8 @@ final class Restarter {
   }
 
   /**
-   * Runs the restart command while polling, because a canary can start and crash before it returns.
+   * Runs the restart command, and keeps polling the rollout's status until it exits. Otherwise an
+   * instance that starts with the change and crashes while the command still runs would be missed.
    */
   private void runCommand(String host) {
     long sinceNanos = store.nanoTime();

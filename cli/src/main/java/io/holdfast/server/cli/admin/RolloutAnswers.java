@@ -212,8 +212,8 @@ final class RolloutAnswers {
   }
 
   /**
-   * Formats a draft's changes, followed by a line that names the next step. The text form omits the
-   * plan.
+   * Formats a draft's changes, followed by a line with its status and ID. {@code plan}, the effect
+   * on the application's properties, appears only in the JSON output.
    */
   static CommandOutput diff(
       Rollout rollout, List<KeyDiff> keys, Optional<Plan> plan, Set<String> secret) {

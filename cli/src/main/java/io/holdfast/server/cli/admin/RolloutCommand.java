@@ -205,8 +205,8 @@ public final class RolloutCommand extends Group {
   }
 
   private static int result(StoreOptions store, Rollout first, Rollout rollout) {
-    // Compare only the start of the draft ID: an approver sees it with a suffix if the draft's
-    // effect has changed.
+    // Check that this is still the same draft. Compare only the start of its ID, because the store
+    // appends a suffix if other writes have changed the effect that the draft would have.
     if (rollout.state() == Rollout.State.DRAFT
         || !rollout.draft().id().startsWith(first.draft().id())) {
       throw new CommandFailure(

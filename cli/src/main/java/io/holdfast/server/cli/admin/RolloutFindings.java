@@ -48,8 +48,8 @@ final class RolloutFindings {
   }
 
   /**
-   * Returns the progress text for a command that waits. It omits details that would change with
-   * each report in a large stage.
+   * Returns the progress text that a command prints while it waits for a rollout. It omits details
+   * that would change whenever one of many instances reports its status.
    */
   static String progress(Rollout rollout) {
     Rollout.Run run = rollout.run().orElseThrow();

@@ -185,7 +185,10 @@ public final class SchemaCommand extends Group {
         });
   }
 
-  /** Prints what the schemas in effect cannot check to standard error, and returns it for JSON. */
+  /**
+   * Prints, on standard error, the notes on what these schemas cannot check. Returns the same notes
+   * as a field for the JSON output.
+   */
   private static Map<String, Object> unchecked(StoreOptions store, List<Schema> schemas) {
     List<String> lines =
         schemas.stream().flatMap(one -> one.unchecked().stream()).distinct().toList();
@@ -277,8 +280,9 @@ public final class SchemaCommand extends Group {
   }
 
   /**
-   * Appends a slash to the target if it has no schema as a key but has one as a folder. Other
-   * commands also accept a folder without its trailing slash.
+   * Returns {@code target} with a slash appended if only that form has a schema. So {@code
+   * config/shop} finds the schema of the prefix {@code config/shop/}, just as other commands accept
+   * a prefix without its trailing slash.
    */
   private static String resolve(Schemas schemas, String target) {
     boolean folder =
@@ -482,7 +486,8 @@ public final class SchemaCommand extends Group {
 
   /**
    * Formats whether an application version would start. The text names the profiles that were
-   * checked, because a schema file written by a test may have the wrong ones.
+   * checked. By default they come from the schema file, and may not be those of production if the
+   * file was generated in a test run.
    */
   private static CommandOutput outcome(
       StoreOptions store, Schemas.Version version, Schemas.Verdict verdict) {

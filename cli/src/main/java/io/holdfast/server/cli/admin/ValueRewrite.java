@@ -45,8 +45,9 @@ final class ValueRewrite {
   private final Connection store;
 
   /**
-   * The listed keys whose content type, which is stored in a companion key, may still follow in the
-   * listing. They are indexed by the companion key, because other keys may sort between the two.
+   * The keys read so far that may have a content type. The type is stored in a companion key, which
+   * comes later in the sorted listing, but not always directly after its key. So each key waits
+   * here, under the name that its companion key would have.
    */
   private final NavigableMap<Bytes, KeyValue> awaitingType = new TreeMap<>();
 

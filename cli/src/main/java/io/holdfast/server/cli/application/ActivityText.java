@@ -127,8 +127,9 @@ record ActivityText(ActivityEntry entry, ZoneOffset offset) {
   }
 
   /**
-   * Returns the command that undoes this entry. Any writer can choose an application's name, so it
-   * must not be parsed as an option.
+   * Returns the command that undoes this entry. An application name that starts with a dash is put
+   * after {@code --}, so that it is not parsed as an option. Anyone who may write keys can choose
+   * such a name.
    */
   private String rollback() {
     String name = entry.getApplication();

@@ -69,8 +69,9 @@ public final class Promotion {
   }
 
   /**
-   * Describes the conflict if a single revision cannot apply the changes: keys that set the same
-   * property would need different revisions for the right one to win.
+   * Returns a description of the problem if the changes cannot be written in one revision. That
+   * happens if several keys set the same property, and the key that should win would have to be
+   * written later than the others.
    */
   public Optional<String> orderConflict() {
     return Optional.of(preview.getOrderConflict()).filter(text -> !text.isEmpty());

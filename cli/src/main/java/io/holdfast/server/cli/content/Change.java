@@ -78,8 +78,9 @@ public record Change(Bytes key, Optional<KeyContent> before, Optional<KeyContent
   }
 
   /**
-   * Returns the put of the key's content type. It sets the lease explicitly, because the type's key
-   * may be new and have none to keep.
+   * Returns the put of the companion key that stores this key's content type. It names the lease of
+   * the value's key explicitly. "Keep the current lease" would not work, because the companion key
+   * may not exist yet.
    */
   private PutRequest putType(Bytes type) {
     return PutRequest.of(Folder.typeKey(key), type)
@@ -95,8 +96,8 @@ public record Change(Bytes key, Optional<KeyContent> before, Optional<KeyContent
   }
 
   /**
-   * Returns whether this change would delete a key that a lease holder keeps alive, or recreate
-   * such a key without its lease.
+   * Returns whether this change would delete a key whose lease a client keeps alive, such as a
+   * lock, or would recreate such a key without its lease.
    */
   boolean defiesALease() {
     return before.isPresent() != after.isPresent()

@@ -246,8 +246,8 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
       if (!exceedsTransaction(failed)) {
         throw failed;
       }
-      // Fall back to Holdfast's API for large writes. Like the preview, it is not subject to the
-      // member's limits on transactions.
+      // The changes exceed the member's limits on a transaction. Retry with Holdfast's API for
+      // large writes, to which those limits do not apply. The preview did not apply them either.
       return makeLarge(store, changes, progress).orElseThrow(() -> failed);
     }
     if (!result.succeeded()) {

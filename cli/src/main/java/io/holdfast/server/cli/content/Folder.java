@@ -145,8 +145,8 @@ public record Folder(String path, KeyRange range) {
   }
 
   /**
-   * Returns whether a key belongs to drafts or rollouts, which cannot be imported and so are
-   * omitted from an enclosing folder.
+   * Returns whether a key is one of Holdfast's own records of drafts and rollouts. They cannot be
+   * imported, so they are skipped unless this folder's prefix points directly into them.
    */
   private boolean isInternal(Bytes key) {
     return key.startsWith(ROLLOUTS) && !path.startsWith(Assignment.ROLLOUTS);

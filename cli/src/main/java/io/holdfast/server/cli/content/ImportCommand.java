@@ -194,8 +194,9 @@ public final class ImportCommand implements Comparison {
   }
 
   /**
-   * Reads the folders that an import writes to. If the user may not read a profile's folder, the
-   * import is changed to keep the file's profile sections in the main folder.
+   * Reads the stored keys under each prefix that an import writes to. A file's profile sections
+   * normally go to the prefixes of those profiles. If the user may not read one of them, the import
+   * is changed to store these sections under the prefix that is being imported to.
    */
   private static StoredFolders read(ImportPlan plan, Access access, Connection store) {
     StoredFolders stored = new StoredFolders();

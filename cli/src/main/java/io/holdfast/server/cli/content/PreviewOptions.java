@@ -155,8 +155,8 @@ public final class PreviewOptions {
   }
 
   /**
-   * Returns the keys that would hold a secret if each change's value were stored at {@code
-   * place.apply(key)}. The result contains those mapped keys.
+   * Asks which values would be secrets if they were stored under other keys. {@code place} maps the
+   * key of each change to the key to test. Returns the tested keys that would hold a secret.
    */
   private Set<String> secrets(Connection store, List<Change> changes, UnaryOperator<Bytes> place) {
     List<KeyChange> puts = changes.stream().map(one -> one.putAt(place.apply(one.key()))).toList();

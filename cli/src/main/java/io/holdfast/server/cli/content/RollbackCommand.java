@@ -84,8 +84,10 @@ public final class RollbackCommand implements Comparison {
     List<Change> spared = now.spareLeased(wanted);
     Map<Octets, StoredValue> promised = new HashMap<>(stored);
     promised.keySet().removeIf(folder::contains);
-    // Of two keys that set the same property, the newer wins. Give the restored keys the newest
-    // revisions, except those that a key outside the folder overrode at the target revision.
+    // Of two keys that set the same property, the newer wins. So model the restored keys as newer
+    // than all other keys, in their original order. The exception is a key that was overridden at
+    // the target revision by a key outside the restored range. That key, and any older one, keeps
+    // its old revision, so that it loses again.
     Map<Octets, StoredValue> past = then.values();
     long lost =
         layers.overlaps(past).stream()

@@ -79,9 +79,9 @@ public record WriteOrder(
   }
 
   /**
-   * Reorders the keys that set the same property so that the winner comes last, and the sequence
-   * can be split into transactions anywhere. Within one revision the key with the smaller name
-   * wins, so it comes later.
+   * Reorders the keys that set the same property so that the key that should win comes last. The
+   * sequence can then be split into transactions at any point. Among keys that are planned for the
+   * same revision, the one with the smaller name wins, so it is put later.
    */
   List<Change> arrange(List<Change> sequence) {
     Iterator<Change> weakestFirst =

@@ -72,8 +72,9 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
     }
 
     /**
-     * Returns whether to drop the preview's error that the draft's name is already taken. It is
-     * redundant if the existing draft is kept, or if this update is refused with its own message.
+     * Returns whether to hide the error "a draft of this name already exists" that the store's
+     * preview reports. The error is irrelevant if the existing draft is kept, or if this update
+     * already fails with an error of its own.
      */
     boolean decidesOnName() {
       return count(Action.KEEP) > 0 || !refusals.isEmpty();
@@ -189,8 +190,8 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
   }
 
   private Optional<Finding> obstacle(Step step, Rollout old) {
-    // Name a layer outside --profile in the refusal if there is one, because the user most likely
-    // lacks the permission there.
+    // Choose the layer to name in the error. Prefer one that --profile does not select, because
+    // that is where the user most likely lacks a permission.
     List<String> layers = old.draft().layers();
     String layer =
         layers.stream().filter(name -> !isSelected(old, name)).findFirst().orElse(layers.get(0));

@@ -53,8 +53,9 @@ final class ApplicationUpdate {
   private final SortedMap<String, Map<String, Setting>> settings = new TreeMap<>();
 
   /**
-   * By profile: the properties and lists that the files set in another layer or in a document.
-   * Their stored keys in this profile's layer are deleted, because they would override that value.
+   * For each profile, the properties and lists whose stored keys must be deleted from that
+   * profile's layer. The files now set them in another layer or in a document, and the old keys
+   * would override that value.
    */
   private final Map<String, Set<String>> superseded = new HashMap<>();
 
@@ -101,7 +102,8 @@ final class ApplicationUpdate {
       writes.clear();
     }
     if (prune && files.layers().isEmpty() && unmanaged.excluded().isEmpty()) {
-      // The application is being deleted, so remove its folder marker keys too.
+      // The application is being deleted, so also delete the keys that set no property and only
+      // mark a layer as existing.
       stored.layers().values().forEach(this::deleteMarks);
       writes.sort(Comparator.comparing(this::profileOf).thenComparing(Change::key));
     }
@@ -141,9 +143,10 @@ final class ApplicationUpdate {
   }
 
   /**
-   * Moves some of a profile's properties to the base layer, as {@code %profile.name} keys. That
-   * applies to those already stored that way, and to a file's profile sections if only the base
-   * layer is encrypted.
+   * Plans to store some of a profile's properties in the base layer, as {@code %profile.name} keys,
+   * instead of in the profile's own layer. This is done in two cases: the property is already
+   * stored only that way, or it comes from a profile section of a base file and the base layer is
+   * encrypted while the profile's layer is not.
    */
   private void inline(String profile) {
     String mark = ProfileNames.under(profile, "");
@@ -253,8 +256,9 @@ final class ApplicationUpdate {
   }
 
   /**
-   * Returns whether a stored key can be reused for a setting. It cannot if the property's name has
-   * literal slashes, such as {@code a/mp-rest/url}, and the key maps to another name.
+   * Returns whether an existing key can hold a property from the files. This matters only for REST
+   * Client and Fault Tolerance properties, whose names contain slashes, as in {@code
+   * com.acme.Api/mp-rest/url}. The key must then give exactly that name.
    */
   private static boolean givesSpecifiedName(Octets key, Setting setting) {
     Optional<String> name = SpecifiedNames.of(setting.path());
@@ -273,8 +277,8 @@ final class ApplicationUpdate {
           : StoredValue.of(value, Optional.empty());
     }
     if (held != null && held.isLiteral()) {
-      // The store marks this value as literal text, while a file has to escape it, as for "${". So
-      // escape the stored text before comparing.
+      // The stored value is marked as literal, so "${" in it is plain text. A file can express that
+      // only by escaping it. So escape the stored text too before comparing the two.
       return held.plainText().map(one -> Literals.escape(one, dialect)).equals(text)
           ? held.at(0)
           : value(key, value, null);

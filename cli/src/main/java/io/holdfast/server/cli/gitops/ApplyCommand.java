@@ -241,8 +241,9 @@ public final class ApplyCommand implements Callable<Integer> {
               changes.makeInSteps(
                   store, steps, failed -> access.explain(writing(changes), failed)));
     } catch (CommandFailure failed) {
-      // Create a new failure whose remedy text includes which keys were already written. The caller
-      // replaces the failure's separate outcome text with the number of applications written.
+      // The failure's outcome text says which keys were already written, but the caller overwrites
+      // that text with the number of applications done. To keep it, move it into the remedy text:
+      // remedy() returns both.
       throw new CommandFailure(failed.exitCode(), failed.getMessage(), failed.remedy());
     }
   }

@@ -95,8 +95,8 @@ final class CommitOrder {
   }
 
   /**
-   * Adds to {@code writers} the Git commit that last wrote each layer that changes. Layers can
-   * differ in this, because profiles may be applied separately.
+   * Finds the Git commit that last wrote each layer that is about to change, and adds it to {@code
+   * writers}. Each layer can have a different commit, because profiles may be applied separately.
    */
   private void addLastWriters(Comparison one, Map<Commit, String> writers) {
     Set<String> profiles =

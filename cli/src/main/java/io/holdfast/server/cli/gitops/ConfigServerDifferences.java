@@ -20,9 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Finds the properties of a Config Server repository for which a client can get another value from
- * the store, because a layer does not record which kind of file a value came from. Each is reported
- * by the run that creates one of its keys, and not again.
+ * Warns about properties whose value may change when a client moves from Spring Cloud Config Server
+ * to the store. Config Server ranks a value by the kind of file that it comes from, and a layer in
+ * the store does not record that. A property is reported only when one of its keys is created, so
+ * the warning is not repeated on later runs.
  */
 final class ConfigServerDifferences {
   private static final Dialect SPRING = Dialect.SPRING;
@@ -47,9 +48,10 @@ final class ConfigServerDifferences {
    */
   private record Use(Map<String, Origin> origins, boolean isNew) {
     /**
-     * Returns whether this application's value could win in the store where the other's wins in
-     * Config Server, for a client that loads both. The store gives a profile section, or a value
-     * copied from a shared file, the same precedence as a file such as {@code orders-prod.yml}.
+     * Returns whether, for a client that loads both applications, this one's value could win in the
+     * store although the other's wins in Config Server. The cause is that the store ranks a profile
+     * section, or a value copied from a shared file, as high as a profile's own file such as {@code
+     * orders-prod.yml}.
      */
     boolean overtakes(Use other) {
       return origins.entrySet().stream()
@@ -71,8 +73,8 @@ final class ConfigServerDifferences {
   private final Map<String, List<SharedSection>> sharedSections = new HashMap<>();
 
   /**
-   * By property: each distinct combination of profiles and kinds of file that sets it, with the
-   * name of the first application that has this combination.
+   * For each property, the different ways in which applications set it: for which profiles, and in
+   * which kind of file. Each way maps to the name of the first application that uses it.
    */
   private final Map<String, Map<Use, String>> uses = new HashMap<>();
 

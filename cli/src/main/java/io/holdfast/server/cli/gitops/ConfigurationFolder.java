@@ -38,7 +38,10 @@ import java.util.stream.Stream;
 
 /** Assigns the files of a folder to applications and profiles. Paths use forward slashes. */
 final class ConfigurationFolder {
-  /** The maximum file size: twice the limit of one revision, to leave room for UTF-16. */
+  /**
+   * The maximum file size. It is twice the 8 MiB that can be written in one revision, because a
+   * UTF-16 file can be twice as large as the stored text.
+   */
   private static final int FILE_MEBIBYTES_MAX = 16;
 
   private static final int RANK_OF_OWN_FOLDER = 1;

@@ -65,9 +65,10 @@ final class FlatNames {
     named.removeIf(name -> !given.contains(name) && !folders.contains(name));
     List<String> owners = owners(stem);
     if (!named.isEmpty()) {
-      // Prefer the longest application name that the user gave or that has a folder, unless another
-      // file suggests a longer one. With orders/ and orders-api.yml, orders-api-prod.yml is
-      // ambiguous.
+      // Of the applications that the user named or that have a folder, take the longest name that
+      // matches. If it only has a folder, it must not be shorter than a match with another file.
+      // For example, with orders/ and orders-api.yml, orders-api-prod.yml could belong to orders or
+      // to orders-api.
       String longest = named.get(named.size() - 1);
       if (given.contains(longest)
           || owners.stream().allMatch(one -> one.length() <= longest.length())) {

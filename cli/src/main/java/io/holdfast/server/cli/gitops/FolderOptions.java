@@ -122,8 +122,10 @@ final class FolderOptions {
   }
 
   /**
-   * Returns whether {@code {cipher}} values are accepted. Without {@code --dialect spring} they
-   * only cause a warning, because earlier releases accept them.
+   * Returns whether values that are encrypted for Spring Cloud Config Server ({@code {cipher}...})
+   * may be stored as they are. They are refused only with {@code --dialect spring} and without
+   * {@code --keep-ciphers}. Without that dialect they only cause a warning, because earlier
+   * releases accept them.
    */
   boolean keepsCiphers() {
     return keepCiphers || !dialect.given().equals(Optional.of(Dialect.SPRING));

@@ -51,8 +51,8 @@ final class HiddenValues {
       EffectiveConfig promised, EffectiveConfig after, String profile, Map<String, String> byKey) {
     for (String name : promised.names()) {
       String value = promised.winner(name).orElseThrow().property().value();
-      // An overriding list also hides the elements that it lacks, so check the list's first element
-      // and its plain name too.
+      // A list is overridden as a whole. So hosts[2] from the files is also hidden by a stored
+      // hosts[0] or hosts, even if no stored key sets hosts[2].
       String list = ListNames.root(name);
       after
           .winner(name)

@@ -243,8 +243,8 @@ final class Planner {
       List<Comparison> shared, Set<String> names, FolderPreview preview, boolean drafts) {
     List<Comparison> leading = new ArrayList<>();
     for (Comparison one : shared) {
-      // A shared layer that is written in the revision of an earlier shared layer is reported
-      // later, like an application.
+      // Skip a shared layer whose changes are written together with those of an earlier shared
+      // layer. It stays in names, and is reported later like an ordinary application.
       if (!isJoined(one.name())) {
         names.remove(one.name());
         leading.add(one);
@@ -291,9 +291,9 @@ final class Planner {
   }
 
   /**
-   * Returns the applications whose drafts {@code --prune} withdraws: they have no files and no
-   * stored keys, and this user wrote the drafts. Other drafts of applications without files may
-   * come from another folder, and only cause a warning.
+   * Returns the applications whose drafts {@code --prune} deletes. Such an application has no files
+   * and no stored keys, and the current user wrote its drafts. Any other draft of an application
+   * without files only causes a warning, because it may come from another directory of files.
    */
   private SortedSet<String> abandoned(
       ApplicationDrafts drafts, Optional<SortedSet<String>> present, PlanReport report) {
@@ -453,8 +453,9 @@ final class Planner {
   }
 
   /**
-   * Returns whether adding {@code --prune} would delete more keys. A stored key that the files lack
-   * does not prove that, because pruning keeps some, such as keys with a lease.
+   * Returns whether running with {@code --prune} would delete more keys, by planning that run. It
+   * is not enough to look for stored keys that the files lack, because pruning keeps some of them,
+   * such as keys with a lease.
    */
   private boolean pruningDeletesMore(Comparison one) {
     try {
@@ -470,7 +471,8 @@ final class Planner {
                       this::isEncrypted)
                   .deletions());
     } catch (CommandFailure refused) {
-      // With --prune the command would fail and say why, so there is something to prune.
+      // Planning failed only because of --prune, so there is something to prune. If the user adds
+      // the option, the command explains the failure.
       return true;
     }
   }

@@ -119,7 +119,10 @@ public final class PullCommand implements Callable<Integer> {
    */
   private Map<String, Boolean> secretKeys = Map.of();
 
-  /** The lines that declare the current application's omitted secrets as unmanaged. */
+  /**
+   * The secrets of the current application that are left out of the pulled files. Each is a line
+   * for the file of unmanaged properties, so that {@code apply --prune} does not delete it.
+   */
   private final Set<String> omitted = new TreeSet<>();
 
   private String unmanagedText;
@@ -147,8 +150,8 @@ public final class PullCommand implements Callable<Integer> {
             note("there is no application under " + options.root());
           }
           PublishedDialects published = new PublishedDialects(store);
-          // Pull the shared layer first, because its files may be replaced, and they affect which
-          // properties the files of the other applications yield.
+          // Pull the shared layer first. The other applications' files are interpreted together
+          // with the shared files, which this pull may replace.
           if (names.remove(Layer.SHARED)) {
             pullAll(store, access, published, List.of(Layer.SHARED));
           }

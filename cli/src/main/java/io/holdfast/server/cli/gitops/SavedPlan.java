@@ -29,8 +29,8 @@ import java.util.stream.Stream;
  *
  * @param arguments the arguments of {@link FolderOptions} and {@link WriteOptions}
  * @param versions the {@link StoredApplication#version} of each application that was read
- * @param files a single hash of all files, so that a guessed secret can be verified only by someone
- *     who knows all other content
+ * @param files one hash of all files together. With a hash per file, a reader of the plan could
+ *     more easily test guesses of a secret; this way, they must know all other content too.
  * @param changes a hash of the files and the changes
  */
 record SavedPlan(

@@ -92,8 +92,9 @@ final class SpringPrecedence {
   }
 
   /**
-   * Returns a note if it is unknown whether the application uses Spring, and that matters: its base
-   * file overrides a shared profile's value, which Spring Cloud Config would let win.
+   * Returns a note if a value depends on whether the application uses Spring, and its files do not
+   * show that. This is the case if {@code orders.yml} and {@code application-prod.yml} set the same
+   * property. The former wins here, but the latter would win in Spring Cloud Config.
    */
   Optional<String> dialectNote(Comparison own) {
     if (own.name().equals(Layer.SHARED)
@@ -121,8 +122,10 @@ final class SpringPrecedence {
   }
 
   /**
-   * Returns a warning for each application that {@code --application} does not select and whose own
-   * files also set a changed shared property. Its copy of the shared value stays outdated.
+   * Warns about applications that will miss a change in a shared file such as {@code
+   * application-prod.yml}. A Spring application whose own files set the same property has a copy of
+   * the shared value in its own layer. If {@code --application} does not select that application,
+   * the copy is not updated.
    */
   List<String> outdatedCopies(
       Comparison ofShared, FolderOptions options, PublishedDialects published) {

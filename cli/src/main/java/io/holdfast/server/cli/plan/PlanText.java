@@ -33,8 +33,8 @@ public final class PlanText {
 
   private record Content(String profiles, List<Plan.Change> changes) {
     /**
-     * Hashes only the first change's key. Property names would collide, because applications often
-     * change the same properties, but each under its own keys.
+     * Hashes only the store key of the first change. Property names would make a poor hash, because
+     * many applications change the same properties, while their keys differ.
      */
     @Override
     public int hashCode() {
@@ -159,8 +159,8 @@ public final class PlanText {
 
   /**
    * Describes the profiles in which a change occurs, such as "in prod" or "in all profiles except
-   * dev". A change that occurs with no profile active also applies to every profile that has no
-   * keys.
+   * dev". The "all profiles" form is used if the change occurs when no profile is active, because
+   * it then also applies to any profile that has no keys of its own.
    */
   private static String describe(List<Plan.Profile> profiles, BitSet where) {
     boolean general = where.get(0) && profiles.get(0).profiles().isEmpty();

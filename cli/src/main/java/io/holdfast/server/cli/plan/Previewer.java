@@ -246,9 +246,10 @@ public final class Previewer {
   }
 
   /**
-   * Builds the preview's list of writes for a store without the preview API. Such a store reports
-   * secrets only among the properties that change, so an overridden key or a whole document is
-   * masked to be safe.
+   * Builds the preview's list of writes for a store without the preview API. Such a store says
+   * whether a value is secret only for properties whose effective value changes. It says nothing
+   * about a key that another key overrides, or about a whole document, so those are masked to be
+   * safe.
    */
   private List<Preview.Write> writes(Optional<Plan> plan) {
     Set<String> secret = plan.map(one -> SecretKeys.in(one, true)).orElse(Set.of());

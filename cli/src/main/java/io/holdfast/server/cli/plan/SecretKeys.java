@@ -46,8 +46,8 @@ public final class SecretKeys {
   }
 
   /**
-   * Returns the keys behind a plan's changed properties: those of the secrets if {@code secret} is
-   * true, otherwise those of the others.
+   * Returns the store keys of the properties that a plan changes. Returns only keys with secret
+   * values if {@code secret} is true, and only keys with non-secret values otherwise.
    */
   static Set<String> in(Plan plan, boolean secret) {
     return valuesIn(plan, secret).map(Plan.Value::key).collect(Collectors.toSet());
@@ -122,7 +122,10 @@ public final class SecretKeys {
     }
   }
 
-  /** The plan without the values of some keys, and without expansions, which may contain them. */
+  /**
+   * Returns a copy of the plan with the values of these keys masked. The results of expanding
+   * {@code ${...}} references are removed too, because they may contain those values.
+   */
   public static Plan masking(Plan plan, Set<String> keys) {
     List<Plan.Application> applications = new ArrayList<>();
     for (Plan.Application one : plan.applications()) {

@@ -9,8 +9,9 @@ import io.holdfast.config.core.status.Outcome;
  */
 public interface Adapter {
   /**
-   * Updates the application's fields and beans with values that lookups already return. Both
-   * methods run application code, which may be slow.
+   * The second phase of a change: passes the new values to the application's fields and beans,
+   * after configuration lookups have begun to return them. Both methods run application code, which
+   * may be slow.
    */
   interface Commit {
     /** Sets fields and calls setters. */

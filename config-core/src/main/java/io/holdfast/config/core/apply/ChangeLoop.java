@@ -145,8 +145,9 @@ public final class ChangeLoop {
       Runnable publication = adapter.prepare(published, candidate, round);
       repeatRefusals(candidate, round);
       if (round.isFinal()) {
-        // A bean may reject one property's previous value in combination with another's new value.
-        // Then the other property keeps its previous value too.
+        // A rejection can be caused by a combination of values: a bean may reject the previous
+        // value of property A together with the new value of property B. Reverting A cannot help,
+        // so B must keep its previous value too.
         holdChangedInputs(candidate, round);
         Set<String> undone = unitsOf(round.rejections);
         undone.removeAll(held);
@@ -171,9 +172,10 @@ public final class ChangeLoop {
   }
 
   /**
-   * Adds to {@code round} the rejections by setters and beans that have not been undone yet, if the
-   * candidate still has the same values for them. The adapter validates only beans whose values
-   * change, so the refused values would otherwise pass as valid.
+   * Keeps values that a setter or bean has just rejected from passing the next validation. The
+   * adapter validates only beans whose values change, so it would not notice them. This adds each
+   * such rejection to {@code round} again, unless {@code candidate} has other values for the
+   * rejecting bean.
    */
   private void repeatRefusals(Snapshots candidate, Round round) {
     for (Rejection one : awaitingUndo) {
@@ -186,8 +188,9 @@ public final class ChangeLoop {
   }
 
   /**
-   * The last resort for beans that also reject the previous values: resets all properties that they
-   * read to their values from when {@link #apply} began.
+   * Handles beans that reject even the previous values of their rejected properties. As a last
+   * resort, resets all properties that those beans read to their values from when {@link #apply}
+   * began.
    *
    * @return whether that changes a value, so that validation must run again
    */
@@ -211,9 +214,10 @@ public final class ChangeLoop {
   }
 
   /**
-   * Drops each rejection whose bean reads a property that changes in {@code next}, so that the bean
-   * is validated again. The properties that it had rejected then get their new values, so this
-   * repeats for the beans that read those.
+   * Gives rejected values another chance. If a bean that rejected values reads a property that
+   * changes in {@code next}, its rejection is dropped, so that it is validated again. Dropping a
+   * rejection lets its properties take their new values, which may affect other beans. So this
+   * repeats until no further rejection is dropped.
    */
   private void retry(Snapshots next, Predicate<Rejection> inAnyCase) {
     List<Rejection> dropped = new ArrayList<>();
@@ -291,9 +295,9 @@ public final class ChangeLoop {
     boolean mustBeUndone() {
       synchronized (ChangeLoop.this) {
         if (followsRefusal) {
-          // This update of the beans follows one that was rejected, so the adapter names only the
-          // properties that changed between the two. Also reject the other properties of these
-          // beans that differ from their values before the change.
+          // The previous update of the beans was rejected, and this is the next try. A rejection
+          // from the adapter names only the properties that differ between the two tries. Extend it
+          // to all properties that the bean reads and that differ from before the change.
           holdChangedInputs(committed, round);
           if (!round.isFinal() && round.rejections.stream().anyMatch(this::refusesBaseline)) {
             returnToOrigin(committed, round);
@@ -316,8 +320,8 @@ public final class ChangeLoop {
         if (latest.get() != stored) {
           baseline = committed.keeping(refused, baseline);
         }
-        // Make the next validation pick up the values that have arrived since, which may already
-        // correct the rejected ones.
+        // Make the next validation treat the values that arrived during this update as new. They
+        // may already correct the rejected ones.
         offered = stored;
         needsValidation = true;
         return true;

@@ -90,7 +90,10 @@ public final class Facts {
     possible.addAll(readers);
   }
 
-  /** Records code that has read the property's enclosing section at startup. */
+  /**
+   * Records code that has read a parent of this property at startup, such as {@code db} for {@code
+   * db.url}.
+   */
   public void sectionReadBy(Collection<String> readers) {
     sectionReaders.addAll(readers);
   }

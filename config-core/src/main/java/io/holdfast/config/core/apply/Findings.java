@@ -111,7 +111,8 @@ public final class Findings {
           }
         });
     for (Rejection one : former) {
-      // Check the bean too, not only the rejection's title: the title changes when the same bean
+      // Log "valid again" only if the field or bean has no rejection left. It is not enough that
+      // the old entry is gone: the same bean may now be listed under another title, because it
       // rejects other properties.
       if (known.remove(one.title()) != null
           && rejecting(other -> other.target().equals(one.target())).isEmpty()) {

@@ -16,7 +16,8 @@ import java.util.Set;
  *
  * @param revision the revision; 0 before the store was ever reached
  * @param properties the properties by name
- * @param firstElements for each list, how many properties make up its element 0
+ * @param firstElements for each list, how many properties make up its first element, such as 2 for
+ *     {@code servers[0].host} and {@code servers[0].port}
  * @param beneath the snapshot of the stored keys alone, if a rollout's changes are applied on top
  *     of them
  * @param source the stored keys

@@ -104,8 +104,9 @@ public final class Overlays {
   }
 
   /**
-   * Removes the changes of finished rollouts at once, because the revision that they wait for
-   * belongs to a store that has been replaced.
+   * Removes the changes of finished rollouts at once, because the store has been replaced. Normally
+   * they stay until the stored keys reach the revision given to {@link #endAt}, but that revision
+   * belongs to the old store.
    */
   public void storeReplaced() {
     reached(NEVER - 1);

@@ -16,20 +16,22 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which keys are in effect: those of the store, and those of each layer that the store has
- * lost without evidence of a deletion. They are retained until a {@link Refill} replaces them, or a
- * deletion empties the layer.
+ * Keeps an application's last known keys in effect if the store loses them, for example when it is
+ * replaced by an empty store. If a layer's keys are gone and nothing shows that they were deleted
+ * on purpose, they are <em>retained</em>. They stay until new keys replace them (see {@link
+ * Refill}), or a deletion empties the layer. Not thread-safe.
  *
- * <p>Neither the cluster ID nor the revision proves that a store is the same: one that bootstraps
- * with the same flags has the same ID, and soon as many revisions. The evidence of a deletion is
- * its event, or the layer's keys in the store's history. After a compaction, it is another key of
- * the application that has survived. Not thread-safe.
+ * <p>A deletion is proven by its watch event, or by finding the layer's keys in the store's
+ * history. If that history is compacted, it is enough that another key of the application still
+ * exists. The cluster ID and the revision prove nothing: a new store that bootstraps with the same
+ * flags has the same ID, and soon as many revisions.
  */
 public final class Retention {
   /**
-   * Whether the store's history shows keys in a layer that has lost the keys that the application
-   * knew. If it does, they were deleted, and not lost in a restore. The history is read at the last
-   * seen {@link #revision}, and also at earlier ones if the layer is now empty.
+   * The result of searching the store's history for the keys of a layer, after all keys that the
+   * application knew in it have disappeared. If the history has keys, they were deleted on purpose,
+   * and not lost in a restore. The history is read at the last seen {@link #revision}, and also at
+   * earlier ones if the layer is now empty.
    */
   public enum Past {
     HAD_KEYS,
@@ -160,8 +162,9 @@ public final class Retention {
     Map<Bytes, KeyValue> merged = new LinkedHashMap<>();
     listing.keyValues().forEach(key -> merged.put(key.key(), key));
     for (String layer : retains ? lost : Set.<String>of()) {
-      // If this is still the store that lost the layer, keys written since then and now missing
-      // were deleted on purpose. Only the keys that were already retained can stay.
+      // Choose the keys to retain. If the layer was already lost before and the store has not been
+      // replaced again, only the keys retained back then can stay. Any key that was written since
+      // and is missing now was deleted on purpose.
       boolean sameStore =
           (continuous || (!contradicted && pasts.get(layer) == Past.HAD_KEYS))
               && known.retained().contains(layer);
@@ -185,8 +188,9 @@ public final class Retention {
   }
 
   /**
-   * Returns the lost keys of a layer that stay in effect. If there are any, adds the layer and its
-   * stored keys to {@code entries}, for {@link SourceKeys#retained}.
+   * Returns those of a layer's lost keys that the application keeps using, because no stored key
+   * replaces them. If there are any, adds the layer's prefix and the names of its stored keys to
+   * {@code entries}, which becomes {@link SourceKeys#retained}.
    */
   private List<KeyValue> retain(
       String layer, List<KeyValue> lost, List<KeyValue> stored, Set<String> entries) {
@@ -291,8 +295,9 @@ public final class Retention {
   }
 
   /**
-   * Returns whether a key shows that the store was replaced: its revision says that it is unchanged
-   * since the store was last seen, but it was different then.
+   * Returns whether a listed key proves that the store was replaced. It does if its modification
+   * revision is so old that the application must have seen it already, but the application saw a
+   * different version of the key, or none.
    */
   private boolean contradicts(KeyValue key) {
     if (key.modRevision() > revision || layerOf(key).isEmpty()) {

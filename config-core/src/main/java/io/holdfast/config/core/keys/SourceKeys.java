@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  * The keys that the properties of a snapshot come from. Immutable.
  *
  * @param clusterId the cluster that was listed last; 0 if it is unknown
- * @param retained the prefixes of the layers whose lost keys are still in use, which end with a
- *     slash, and the keys in those layers that the store has again
+ * @param retained describes the layers in which the application still uses keys that the store has
+ *     lost. It has two kinds of entry: the prefix of each such layer, which ends with a slash, and
+ *     the names of the keys that the store does have in those layers.
  * @param accidents how often a restore or mass deletion has lost values since this instance started
  */
 public record SourceKeys(

@@ -14,9 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * While this instance takes part in a rollout, delays each stored change until the store confirms
- * that the instance is still selected. The store aborts a rollout before a write that would alter
- * its approved effect, but that write can reach the instance before the abort does. Thread-safe.
+ * While this instance takes part in a rollout, delays each change to the stored keys until the
+ * store confirms that the rollout still selects this instance. Thread-safe.
+ *
+ * <p>If a write would alter the effect for which a rollout was approved, the store aborts the
+ * rollout first. But the instance may learn of the write before it learns of the abort. Without the
+ * delay, it would briefly run with a combination of values that nobody approved.
  */
 public final class OverlayGate {
   /**

@@ -119,8 +119,8 @@ public final class Participant {
   }
 
   /**
-   * Asks whether rollouts with restarts select this starting instance, and applies their changes.
-   * Blocks.
+   * Asks the store whether a rollout that restarts instances wants this one to start with its
+   * changes, and applies them if so. Blocks.
    *
    * @param patience how long to retry reading the changes
    */
@@ -329,8 +329,9 @@ public final class Participant {
   }
 
   /**
-   * Called when the watch for rollout assignments is established. The instance's ID stays in its
-   * status report during a reconnect, because the leader would treat a missing ID as a failure.
+   * Called each time the watch on the keys by which rollouts select this instance is connected. The
+   * instance's ID is not removed from its status report while that watch reconnects, because the
+   * leader would treat a missing ID as a failure.
    */
   private synchronized void connected() {
     restarts.ifPresent(RestartResponder::withdraw);

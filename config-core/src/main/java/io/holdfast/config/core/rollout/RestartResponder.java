@@ -16,8 +16,8 @@ final class RestartResponder {
   private static final System.Logger LOG = Loggers.named("internal.rollout.RestartResponder");
 
   /**
-   * The one responder in this JVM that tells the leader that the process can be restarted. A
-   * process that writes several status reports must count as one instance.
+   * The only responder in this JVM that may offer the process for a restart. A JVM can have several
+   * responders, each with its own status report, but the leader must count the process only once.
    */
   private static final AtomicReference<RestartResponder> OWNER = new AtomicReference<>();
 
@@ -70,8 +70,8 @@ final class RestartResponder {
   }
 
   /**
-   * Withdraws this instance's consent to a restart after the watch was interrupted, because the
-   * next request may be old, or come from a restored store.
+   * Invalidates the token that the leader must quote to make this instance exit. Called after the
+   * watch was interrupted, because the next request may be old, or come from a restored store.
    */
   synchronized void withdraw() {
     events++;

@@ -61,9 +61,9 @@ final class Trial {
   /**
    * The leader's request for a run of the health checks.
    *
-   * @param reportNanos the earliest time to report a success. To spread the load on the store, the
-   *     leader gives instances a time window. They read the rollout's changes in its first half,
-   *     and report at a random time in its second half.
+   * @param reportNanos the earliest time to report a success, chosen at random to spread the load
+   *     on the store. The leader gives all instances a time window. They use its first half to read
+   *     the rollout's changes, and its second half to report.
    */
   private record Check(int number, long reportNanos) {
     static Check of(Assignment assignment) {
@@ -158,9 +158,9 @@ final class Trial {
   }
 
   /**
-   * Sets the rollout's final result on this instance when the application ends. It is a failure,
-   * unless the stop was requested before the change was applied or while the instance was healthy
-   * with it.
+   * Sets the rollout's final result on this instance when the application ends. A stop that nobody
+   * requested is always a failure. A requested stop is harmless only if it comes before the change
+   * was applied, or while the instance is healthy with the change.
    *
    * @param requested whether the platform has requested the stop
    * @return whether the stage may select another instance instead
@@ -291,8 +291,9 @@ final class Trial {
   }
 
   /**
-   * Runs the health checks of an instance that started with the rollout's changes. There is no
-   * earlier state to compare with, so only rejections of changed properties count.
+   * Runs the health checks of an instance that started with the rollout's changes. It has no state
+   * from before the changes to compare with. So a rejected value counts against the rollout only if
+   * the rollout changes that property.
    */
   private void observeStart() throws InterruptedException {
     if (applied.isPresent()) {
@@ -334,9 +335,9 @@ final class Trial {
       return Optional.empty();
     }
     hold = Optional.of(context.gate().hold(assignment));
-    // Wait until the key by which the rollout selects this instance is found in the store. If it
-    // was deleted, the watch on it interrupts this thread. That watch does not exist yet during
-    // startup, so give up then.
+    // Before applying the changes, confirm that the rollout still selects this instance, by reading
+    // the key that says so. If the key was deleted, the watch on it interrupts this thread, which
+    // ends the loop. During startup that watch does not exist yet, so give up at once.
     while (!retrying(patience, this::isAssigned)) {
       if (atStart) {
         return Optional.empty();
