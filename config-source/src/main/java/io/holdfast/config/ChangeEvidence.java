@@ -158,8 +158,9 @@ final class ChangeEvidence implements EvidenceSource {
   }
 
   private Subject subjectOf(HoldfastConfigSource source, String name, Recent change) {
-    // Recompute if lookups have started to see another value since the last call. That happens
-    // after the value arrives, and much later if it was rejected at first.
+    // Compute the cached facts about this property again if the value that lookups see has changed
+    // since the last call. Lookups see a new value only some time after it arrives from the store,
+    // and much later if the application rejected it at first.
     long publishedAt = reads.changedAt(name);
     if (change.subject.isEmpty() || change.publishedAt != publishedAt) {
       ConfigSnapshot present = store.snapshot();
@@ -269,8 +270,9 @@ final class ChangeEvidence implements EvidenceSource {
     if (since.isEmpty() || lookup.result().equals(text(source, name, present.stored()))) {
       return Optional.empty();
     }
-    // If a higher-priority source defines the name, its lookups never reach the store and cannot be
-    // observed, so do not report it as unread.
+    // If a higher-priority source defines this property, lookups of it never reach the Holdfast
+    // source, which therefore cannot record them. Mark it as optional, so that it is not wrongly
+    // reported as unread.
     boolean hidden = override(source, name).isPresent();
     return Optional.of(new Subject(name, since.getAsLong(), true, false, hidden, Optional.empty()));
   }

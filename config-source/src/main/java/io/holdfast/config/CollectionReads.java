@@ -75,9 +75,9 @@ final class CollectionReads {
     }
     return switch (SmallRyeCalls.current()) {
       case MAP -> listed;
-      // Use the listed snapshot only for elements such as hosts[0]. Some SmallRye releases look up
-      // the plain name "hosts" before they list the names, when that snapshot is from an older
-      // read.
+      // Use the snapshot from the listing of names only for list elements such as hosts[0]. Some
+      // SmallRye releases look up the plain name "hosts" before they list the names. At that point,
+      // the remembered snapshot is still that of an earlier read.
       case LIST -> name.endsWith("]") ? listed : current;
       case SINGLE_VALUE -> {
         listing.snapshot = null;

@@ -110,10 +110,11 @@ public final class ConfigWatch implements AutoCloseable {
 
   /**
    * An alternative to {@link #tell} for a started application that holds objects built from its
-   * configuration. Each change is first applied, and then reported.
+   * configuration. Each change is first passed to {@code takeOver}, which updates those objects,
+   * and then to {@code observer}.
    *
-   * @param takeOver applies a change, pinned to its revision, and returns whether all values are
-   *     usable; from now on, only usable values are written to the local cache
+   * @param takeOver applies a change, and returns whether all values are usable. Its lookups see
+   *     the revision of that change. From now on, only usable values are written to the local cache
    * @param observer runs on another thread, and never delays {@code takeOver}
    */
   public void follow(Predicate<ConfigChanged> takeOver, Consumer<ConfigChanged> observer) {
@@ -187,9 +188,12 @@ public final class ConfigWatch implements AutoCloseable {
   }
 
   /**
-   * Declares that a program without a container has started. With {@code
-   * holdfast.config.on-failed-start=last-good}, its values become those of the last good start, or
-   * it gets the current ones after a fallback. Otherwise this does nothing. It does not block.
+   * Declares that a program without a CDI container has started successfully. It does not block,
+   * and has an effect only with {@code holdfast.config.on-failed-start=last-good}.
+   *
+   * <p>The values that the program started with are then recorded as the last good start, which
+   * later instances fall back to after a failed start. If this program has itself fallen back, it
+   * now gets the store's current values.
    */
   public static void started(Config config) {
     HoldfastConfigSource.among(config)

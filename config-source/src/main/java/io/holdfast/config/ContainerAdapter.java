@@ -27,8 +27,9 @@ final class ContainerAdapter implements Adapter {
   private final LogLevels logLevels;
 
   /**
-   * Whether the Config's cached property names were last computed for new values that are not in
-   * effect, so that they must be computed again.
+   * Whether the Config's cache of property names was last filled for a change that was being
+   * validated and has not been published. If so, the cache must be refilled for the next change,
+   * even if that change adds or removes no name.
    */
   private boolean listedCandidate;
 

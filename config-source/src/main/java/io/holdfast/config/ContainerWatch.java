@@ -122,8 +122,9 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
 
   @Override
   public void close(boolean withStores) {
-    // On Quarkus, withStores is true because its class loader looks like an application server's.
-    // But a Quarkus shutdown is not an undeployment.
+    // withStores normally means that a server undeploys the application. It is also true on
+    // Quarkus, whose class loader looks like an application server's, but there it is an ordinary
+    // shutdown.
     boolean undeployed = withStores && !RuntimeKind.isQuarkus();
     sources.forEach(source -> source.removeListener(this));
 

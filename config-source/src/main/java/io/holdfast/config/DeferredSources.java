@@ -30,7 +30,8 @@ final class DeferredSources implements ConfigSource {
   private DeferredSources() {}
 
   /**
-   * Returns whether the caller is a class of the SmallRye Config that this class is linked against.
+   * Returns whether the caller belongs to SmallRye Config, and to the same copy of it (the same
+   * class loader) that this library uses.
    */
   static boolean isBuilder(Class<?> caller) {
     return caller.getPackageName().equals(SmallRyeConfig.class.getPackageName())

@@ -30,9 +30,10 @@ final class OverridingFiles {
   }
 
   /**
-   * Returns the warning for one file that overrides the store, if any. A file without {@code
-   * config_ordinal} inherits the ordinal of the variable that names it, which may be intended, so
-   * it gets a warning only if it hides a stored value.
+   * Returns the warning for one file that overrides the store, if any. A file without
+   * {@code config_ordinal} inherits the ordinal of the source that gives its location, such as an
+   * environment variable. That may be intended, so such a file gets a warning only if it hides a
+   * different stored value.
    */
   private static Optional<String> warning(ConfigSource file, ConfigSnapshot stored, String remedy) {
     String location = ConfigFiles.locationOf(file);

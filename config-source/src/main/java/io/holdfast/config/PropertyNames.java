@@ -48,8 +48,8 @@ final class PropertyNames {
   }
 
   /**
-   * Replaces the Config's cache of property names with this object. If that is not possible,
-   * refreshes the Config's own cache, provided that names were added or removed.
+   * Makes the Config get its property names from this object instead of its own cache. If that is
+   * not possible, refills the Config's own cache, but only if a change has added or removed names.
    */
   void start() {
     if (!install() && sources.stream().anyMatch(HoldfastConfigSource::hasChangedNames)) {

@@ -21,7 +21,11 @@ final class SettingExpressions {
   /** Matches a variable reference. The second group is a colon if the reference has a default. */
   private static final Pattern REFERENCE = Pattern.compile("(?<![\\\\$])\\$\\{([^${}:]+)([:}])");
 
-  /** The name suffixes of secret settings, which also match those of additional sources. */
+  /**
+   * The last segments of the names of secret settings, such as {@code .password}. Matching by
+   * suffix also covers the settings of additional sources, under
+   * {@code holdfast.config.more.<name>}.
+   */
   private static final List<String> SECRETS =
       Stream.concat(
               Stream.of(DriverProperty.values())

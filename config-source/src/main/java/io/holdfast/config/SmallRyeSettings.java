@@ -27,7 +27,10 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 final class SmallRyeSettings implements SettingSources {
   private final ConfigSourceContext context;
 
-  /** The files of {@code smallrye.config.locations}, which the context does not include yet. */
+  /**
+   * A Config of the files that {@code smallrye.config.locations} names. They are loaded separately,
+   * because SmallRye's {@code ConfigSourceContext} does not include them yet.
+   */
   private final Optional<SmallRyeConfig> locations;
 
   /**

@@ -73,7 +73,9 @@ final class BeanCatalog {
     }
     for (Class<?> type : injected.classes()) {
       boolean interceptor = ArcInstances.isInterceptorOrDecorator(type);
-      // Not every class that the container has inspected is a bean.
+      // Not every class that the container has inspected is a bean. Add only beans, interceptors
+      // and decorators, unless the container reports the new instances of every class to this
+      // library.
       if (interceptor || byClass.containsKey(type) || injected.areAllAnnounced()) {
         List<Bean<?>> beans = byClass.getOrDefault(type, List.of());
         add(type, beans, setsBeans, injected.isAnnounced(type));
@@ -85,8 +87,9 @@ final class BeanCatalog {
         add(annotation, () -> true, false);
       }
       if (interceptor && !injected.areAllAnnounced() && !LiveClass.of(type).members().isEmpty()) {
-        // It is unknown which beans this interceptor wraps, because the build may add bindings
-        // later. So search the instances of all long-lived beans for it.
+        // This interceptor has configuration to update, and its instances are reachable only
+        // through the beans that it wraps. Those beans are unknown, because the build may add
+        // bindings later. So search the instances of all long-lived beans for it.
         byClass.values().stream()
             .flatMap(List::stream)
             .filter(bean -> isLongLived(bean) && bean.getTypes().contains(bean.getBeanClass()))

@@ -66,12 +66,14 @@ final class BeanEvidence implements Readers {
       }
     }
     facts.possiblyKeptBy(code.possibleReadersOf(name, points));
-    // For a property that has changed directly, not through a ${...} reference, all code that still
-    // holds the old value is already recorded. The other readers must have the new one.
+    // Whether the property itself has changed, rather than one that it refers to with ${...}. In
+    // that case, all code that still holds the old value has already been recorded as needing a
+    // restart, so any other code that reads it must have the new value.
     boolean compared = seen.changed() && !seen.derived();
-    // Decide whether the property counts as used only after a lookup of it was seen. An injection
-    // point alone may not prove that: a @Dependent bean may never have been created. A config
-    // mapping is exempt, because it is injected without a lookup.
+    // Whether the property counts as used only once a lookup of it was observed. An injection point
+    // alone does not always prove a use: a @Dependent bean, for example, may never have been
+    // created. A config mapping normally needs no observed lookup, because it is injected without
+    // one.
     boolean needsLookup =
         points.stream().anyMatch(code::isTriedByCreation)
             || (!readers.isEmpty()

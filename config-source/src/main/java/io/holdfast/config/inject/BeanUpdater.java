@@ -207,8 +207,9 @@ final class BeanUpdater implements Follower {
     }
 
     /**
-     * Returns whether a bean that rejected a change can keep its instance, because the change was
-     * undone.
+     * Returns whether a refresh-scoped bean that could not be recreated for an earlier change is up
+     * to date again: every property that it depends on is back at the value that its instance was
+     * created with.
      */
     private boolean isUpToDate(Contextual<?> bean) {
       return unreplaced.containsKey(bean)

@@ -128,9 +128,10 @@ final class CodeReads extends CodeWalk {
   }
 
   /**
-   * If this setter assigns a field that the analyzed code reads, records the configuration values
-   * that it takes. They count as read by that code only if the setter calls no method; otherwise it
-   * is assumed to put new values into effect itself.
+   * Records the configuration values that a setter takes, if it assigns {@code field}, which the
+   * analyzed code reads. If the setter calls no method, it only stores the values, so they count as
+   * read by the analyzed code. A setter that calls a method is assumed to put new values into
+   * effect itself.
    */
   private void readSetter(Method setter, Field field) {
     Class<?> owner = setter.getDeclaringClass();

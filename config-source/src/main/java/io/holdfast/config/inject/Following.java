@@ -29,8 +29,9 @@ import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
- * Connects a container to the stores of its Config. Until the application has started it only
- * collects beans, because Quarkus creates some under a Config that it then replaces. Thread-safe.
+ * Starts and stops the live updates of a CDI container's beans from the Holdfast sources of its
+ * Config. Until the application has started, it only collects the beans, because Quarkus creates
+ * some with a temporary Config that it then replaces. Thread-safe.
  *
  * <p>If the Config has no store, nothing is updated and no beans are retained.
  */

@@ -168,8 +168,9 @@ final class IgnoredProperties {
         || !isValidated(values.reader().config())) {
       return false;
     }
-    // Do not report a property that a higher-priority source overrides, so that the lookup never
-    // reaches the store, or an empty value, which clears a list.
+    // Report the property only if its lookup reaches the store and returns a non-empty value. The
+    // lookup does not reach the store if a higher-priority source overrides the property. An empty
+    // value is valid, because it clears a list.
     PropertyLookups<Optional<String>> lookup =
         PropertyLookups.during(() -> values.reader().text(name));
     return lookup.names().contains(name) && !lookup.result().orElse("").isEmpty();

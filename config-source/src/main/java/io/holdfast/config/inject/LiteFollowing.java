@@ -38,8 +38,9 @@ import java.util.stream.Stream;
  * Quarkus.
  *
  * <p>There, only an interceptor is notified of a new instance, so {@link FollowInterceptor} is
- * bound to the beans that need it. It is never bound to an interceptor, for which a binding is a
- * condition; interceptors and decorators are found through the beans that they wrap.
+ * bound to the beans that need it. It is never bound to another interceptor, because a binding on
+ * an interceptor class restricts which beans that class intercepts. Interceptors and decorators are
+ * instead found through the beans that they wrap.
  */
 @SkipIfPortableExtensionPresent(PortableFollowing.class)
 public class LiteFollowing implements BuildCompatibleExtension {
@@ -133,8 +134,8 @@ public class LiteFollowing implements BuildCompatibleExtension {
   }
 
   /**
-   * Returns whether a class is request-scoped. The model also shows an inherited scope that the
-   * class's own scope overrides.
+   * Returns whether a class is request-scoped. The CDI language model also shows an inherited
+   * {@code @RequestScoped} if the class declares another scope, so the other scopes must be absent.
    */
   private static boolean isRequestScoped(ClassInfo type) {
     return type.hasAnnotation(RequestScoped.class)

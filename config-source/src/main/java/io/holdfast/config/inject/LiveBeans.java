@@ -80,10 +80,12 @@ final class LiveBeans {
   private final AtomicLong changes = new AtomicLong();
 
   /**
-   * Records that a setter has thrown for new values. The bean may have kept those values to retry
-   * them, as with a password that is not active yet. So the setter gets the previous values back
-   * only once the store no longer has the rejected ones.
+   * Records that a setter has thrown an exception for new values, which are therefore rejected. The
+   * instances whose setter threw do not get the previous values back until the store no longer has
+   * the rejected ones. The reason is that a bean may have kept the new values to retry them, as
+   * with a password that is not active yet.
    *
+   * @param names the rejected properties
    * @param beans the instances whose setter has thrown; they are skipped when the other instances
    *     get their previous values back
    */

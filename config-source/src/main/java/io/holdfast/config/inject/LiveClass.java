@@ -195,7 +195,7 @@ record LiveClass(
   /**
    * Returns the configuration that a producer method may have read when it was called: its
    * parameters, and the injected fields of its class. The fields are left out if the class has a
-   * {@code RefreshScoped} producer, which is assumed to be their reader.
+   * {@code RefreshScoped} producer, because they are then assumed to be meant for that producer.
    */
   Fixed inputsOf(Method producer) {
     Set<ValuePoint> inputs = new HashSet<>(producers.get(producer).points());

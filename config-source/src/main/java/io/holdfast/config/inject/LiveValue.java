@@ -48,8 +48,8 @@ final class LiveValue implements Live<Object> {
   }
 
   /**
-   * Replaces the value without changing the revision or notifying listeners. Used before any reader
-   * has seen the old one.
+   * Replaces the value without changing the revision or notifying listeners. Used while the holder
+   * is being created, and at startup if the runtime has replaced its Config.
    */
   void catchUp(Object value) {
     present = new Present(value, present.revision());

@@ -37,8 +37,9 @@ final class LiveValues {
   private final Dependents<ValuePoint> dependents = new Dependents<>();
 
   /**
-   * The latest value of each injection point that a change has affected, by module Config. An empty
-   * Optional stands for null. Other injection points still have the value that they started with.
+   * The latest value of each injection point that a change has affected. The inner map has a value
+   * for each Config, because each module of an EAR may have its own; an empty Optional stands for
+   * null. Injection points that are not in this map still have their value from startup.
    */
   private final Map<ValuePoint, Map<Config, Optional<Object>>> renewed = new ConcurrentHashMap<>();
 
@@ -140,7 +141,10 @@ final class LiveValues {
     return Optional.ofNullable(module).map(moduleReaders::get).orElseGet(this::reader);
   }
 
-  /** Tracks a value only to find out which properties it depends on. */
+  /**
+   * Tracks an injection point only to find out which properties it depends on. Unlike with
+   * {@code add}, it is not registered as a value that the application requires.
+   */
   void trace(ValuePoint point) {
     if (points.add(point)) {
       pending.add(point);
@@ -170,10 +174,10 @@ final class LiveValues {
   }
 
   /**
-   * Returns the application's values that depend on a property.
+   * Returns the application's injection points and config mappings that depend on a property.
    *
-   * @param removed whether the property was deleted, and so is no longer an entry of a map or a
-   *     list
+   * @param removed whether the property was deleted. It is then no longer recorded as an entry of a
+   *     map or a list, so those are matched by their prefix
    */
   Set<ValuePoint> declaredFrom(String name, boolean removed) {
     List<String> names = List.of(name, ListNames.root(name));
@@ -268,9 +272,10 @@ final class LiveValues {
   }
 
   /**
-   * Makes the runtime inject the validated values from now on; lookups already see them. Also adds
-   * to {@code renewals} the values that were first injected during validation, and so may be
-   * outdated.
+   * Makes the runtime inject the validated new values into the beans that it creates from now on.
+   * Config lookups already return them. An injection point that was first seen while the change was
+   * being validated may have got an outdated value, so it is read again, and added to
+   * {@code renewals} if the change affects it.
    *
    * @param inputs receives the properties that each value depends on, before and after the change
    */

@@ -9,8 +9,10 @@ import java.lang.reflect.Type;
 import java.util.Set;
 
 /**
- * Observes the startup event of the module that contains a class. CDI's configurator cannot replace
- * this: in an EAR, WildFly calls the form of {@code notify} that a configured observer ignores.
+ * Observes the startup event of the module that contains the class {@code ofModule}. It implements
+ * {@code ObserverMethod} by hand, because an observer built with CDI's
+ * {@code ObserverMethodConfigurator} ignores the overload of {@code notify} that WildFly calls in
+ * an EAR.
  */
 record ModuleObserver(Class<?> ofModule, int priority, Runnable action)
     implements ObserverMethod<Startup> {

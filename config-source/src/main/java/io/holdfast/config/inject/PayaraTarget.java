@@ -10,12 +10,13 @@ import org.eclipse.microprofile.config.inject.ConfigProperties;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
- * Creates a bean with its application's context class loader if the thread has another one.
- * Payara's health endpoint calls the checks with its own loader. A bean that is first used there
- * would be injected from another Config, and keep its defaults instead of the stored values.
+ * Makes Payara create a bean with its application's class loader as the thread's context class
+ * loader. Payara's health endpoint calls health checks with the server's own loader. Without this
+ * wrapper, a bean that is first used there would be injected from another Config, and get its
+ * defaults instead of the stored values.
  *
- * @param application the class loader of the whole application. In an EAR, Payara does not find a
- *     web module's own Config through it
+ * @param application the class loader of the whole application. In an EAR, this loader does not
+ *     lead Payara to a web module's own Config
  */
 record PayaraTarget<T>(InjectionTarget<T> target, ClassLoader application)
     implements InjectionTarget<T> {

@@ -62,8 +62,9 @@ public class PortableFollowing implements Extension {
   }
 
   /**
-   * Detects WildFly, whose health subsystem does not see added types. Other servers do not see
-   * synthetic beans.
+   * Returns whether this runs on WildFly, where the health check must be registered as a synthetic
+   * bean. WildFly does not find a check that is added with {@code addAnnotatedType}, and the other
+   * servers do not find a synthetic one.
    */
   private static boolean isWildFly() {
     return PortableFollowing.class
@@ -126,8 +127,9 @@ public class PortableFollowing implements Extension {
 
   /**
    * Makes each observer of {@code ConfigChanged} or {@code ConfigRejected} run in its own module's
-   * context, because one event reaches all modules of an EAR. Runs after WildFly's extension, whose
-   * wrapper calls a form of {@code notify} that a configured observer ignores.
+   * context, because one event reaches all modules of an EAR. This must run after WildFly's own
+   * extension has wrapped the observer. In the other order, WildFly's wrapper would call an
+   * overload of {@code notify} that an observer built with {@code configureObserverMethod} ignores.
    */
   <T> void giveContext(@Observes @Priority(Integer.MAX_VALUE) ProcessObserverMethod<T, ?> process) {
     ObserverMethod<T> observer = process.getObserverMethod();

@@ -146,9 +146,9 @@ final class RestartRequired {
   }
 
   /**
-   * Returns whether none of {@code readers}, the code that reads a property only once, belongs to
-   * this class. If one does, the class may use its field only at startup, so updating the field
-   * does not show that the change has taken effect.
+   * Returns whether {@code type} contains none of the code that reads a property only once, as
+   * listed in {@code readers}. A class that does contain such code may use its injected field only
+   * at startup. Updating that field then does not show that a change has taken effect.
    */
   private static boolean isApart(Class<?> type, List<Reader> readers) {
     return readers.stream().noneMatch(one -> one.title().startsWith(type.getSimpleName() + "."));

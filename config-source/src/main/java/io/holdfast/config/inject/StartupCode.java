@@ -240,8 +240,8 @@ final class StartupCode {
             code.prefixes.forEach(prefix -> listers.put(prefix, title));
           }
           reads.forEach(read -> new Use(title, read, roots.get(root)).addTo(uses));
-          // Record reads in threads that the initialization code starts separately, as uncertain:
-          // such a thread may read a value only once, or repeatedly in a loop.
+          // The initialization code may start other threads. Record their reads as uncertain,
+          // because such a thread may read a value only once, or repeatedly in a loop.
           code.reads.clear();
           code.followTasks().followUnknown();
           addPossibleUses(title, code, again);

@@ -106,7 +106,8 @@ final class TargetFailures {
       String names =
           madeFrom.stream()
               .filter(name -> !name.isEmpty() && message.contains(name + " "))
-              // Omit undefined names: one may be a fragment of a password that contains "${".
+              // Keep only names that have a value or indicate a secret. A password that contains
+              // "${" is parsed as a reference, so an undefined name may be a part of it.
               .filter(name -> Secrets.isName(name) || values.apply(name).isPresent())
               .sorted()
               .limit(NAMES_MAX)

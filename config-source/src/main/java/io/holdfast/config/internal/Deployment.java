@@ -44,8 +44,9 @@ public final class Deployment {
   private static final String WILDFLY_LOADER = "org.jboss.modules.ModuleClassLoader";
 
   /**
-   * The known deployments, by application name or outermost class loader. A deployment references
-   * its name, so that such a weak key is not collected. Guarded by its own monitor.
+   * The known deployments, keyed weakly by application name or by outermost class loader. A name is
+   * never garbage collected while it is a key, because its deployment holds it strongly. Guarded by
+   * its own monitor.
    */
   private static final Map<Object, Deployment> KNOWN = new WeakHashMap<>();
 
@@ -158,9 +159,10 @@ public final class Deployment {
   }
 
   /**
-   * Polls until the application has started or WildFly has removed it. This is needed if the
-   * library is a server module rather than part of the application: {@link WildFlyRemoval} is not
-   * installed then, but the library can still load classes after the removal.
+   * Polls until the application has started or WildFly has removed it, and in the latter case runs
+   * the cleanup actions. This replaces {@link WildFlyRemoval}, which is not installed if this
+   * library is a server module rather than part of the application. Cleaning up after the removal
+   * works there, because a server module can still load its classes.
    */
   private void watch() {
     try {

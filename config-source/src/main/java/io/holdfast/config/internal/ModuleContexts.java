@@ -51,7 +51,8 @@ public final class ModuleContexts {
   // server's own namespace.
   public void capture(ClassLoader module) {
     try {
-      // This lookup fails outside web modules, which servers start without a component namespace.
+      // Check that the thread has a module's JNDI namespace. Servers start modules other than web
+      // modules without one; this lookup then throws, and nothing is captured.
       InitialContext.doLookup("java:module/ModuleName");
       Object service = InitialContext.doLookup("java:comp/DefaultContextService");
       // Use reflection, because a shared library may not see the Jakarta Concurrency API.

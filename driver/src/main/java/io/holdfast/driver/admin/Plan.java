@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * The effect of a set of key changes on properties, for each application and list of profiles.
  *
- * @param revision the store revision that the change was compared with; the earliest if it took
- *     several requests
+ * @param revision the store revision that the change was compared with; the earliest one if
+ *     computing the plan took several requests
  * @param applications the applications that have a property change or a new problem, or whose name
  *     may be misspelled
  * @param notes what the plan does not cover, and why

@@ -76,7 +76,7 @@ public record Preview(
     SIZE,
     /** The key does not have the revision that its change requires. */
     CONFLICT,
-    /** The key cannot be written. */
+    /** The key cannot be written directly, as with the keys that hold drafts and approval rules. */
     RESERVED_KEY,
     /** The draft's name is invalid or in use. */
     DRAFT_NAME,

@@ -64,8 +64,9 @@ public interface Schemas {
    * as far as the store knows. Each component is {@code spring}, {@code smallrye} or empty.
    *
    * @param published the dialect according to its schema or a running instance
-   * @param presumed the fallback: the recorded dialect, or else one inferred from its property
-   *     names
+   * @param presumed the fallback if none is published: the dialect that a command such as
+   *     {@code holdfast apply} has recorded in the store, or else one inferred from the
+   *     application's property names
    */
   record ApplicationDialect(String published, String presumed) {}
 
@@ -160,7 +161,8 @@ public interface Schemas {
 
   /**
    * Returns the effective properties of an application for display. Values that are encrypted at
-   * rest also count as secrets, unless they have been unmasked.
+   * rest also count as secrets, unless that was disabled with the command {@code holdfast
+   * encryption unmask}.
    */
   default ApplicationProperties propertiesToShow(
       String prefix, String application, List<String> profiles, boolean reveal, String dialect) {

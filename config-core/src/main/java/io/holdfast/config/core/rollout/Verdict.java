@@ -24,14 +24,15 @@ final class Verdict {
   /**
    * Creates a verdict from the application's state before the rollout's changes.
    *
-   * @param before the values that were rejected then
-   * @param baseline the results of the health checks then
+   * @param before the values that were rejected before the rollout
+   * @param baseline the results of the health checks before the rollout
    * @param changed the keys and properties that the rollout has changed
    */
   Verdict(Outcome before, Map<ReadinessCheck, Optional<String>> baseline, Set<String> changed) {
     this.rejectedBefore = new HashMap<>(before.rejected());
     // Forget earlier rejections of the changed properties, so that a new value that is rejected for
-    // the same reason counts as a failure. A rejection's name starts with its key or property.
+    // the same reason counts as a failure. The first word of a rejection's target is its key or
+    // property.
     rejectedBefore
         .keySet()
         .removeIf(target -> changed.contains(target) || changed.contains(target.split(" ", 2)[0]));

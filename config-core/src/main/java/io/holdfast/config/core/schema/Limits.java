@@ -72,8 +72,9 @@ public final class Limits {
   }
 
   /**
-   * Returns the constraints of a member, taking the outermost ones from its field or getter,
-   * because Kotlin does not annotate the type.
+   * Like {@link #of(AnnotatedType, ValueType)}, but reads the constraints of the outermost type,
+   * such as a list's {@code @Size}, from the field or getter {@code declaration}. Kotlin puts the
+   * annotations there, and not on the type.
    */
   public static List<Constraint> of(
       AnnotatedElement declaration, AnnotatedType member, ValueType type) {

@@ -18,8 +18,9 @@ import java.util.Set;
 public record SchemaTarget(
     String application, String version, Layers layers, boolean documents, ListedProperties listed) {
   /**
-   * Returns a property's schema with its "restart required" trait overridden by the application's
-   * settings that list live and restart properties.
+   * Returns a copy of a property's schema whose "restart required" trait follows the settings
+   * {@code holdfast.config.live-properties} and {@code holdfast.config.restart-properties}. If
+   * neither lists the property, the trait is unchanged.
    */
   public PropertySchema asListed(PropertySchema found) {
     Set<Trait> traits = new HashSet<>(found.traits());
@@ -49,7 +50,8 @@ public record SchemaTarget(
   }
 
   /**
-   * Returns the error message for a setting that needs a schema, if the application has no name.
+   * Returns the error message for an application that has no name, but uses a schema setting that
+   * requires one.
    */
   public static String needsName(String setting) {
     return setting + " needs an application name; set holdfast.config.application";

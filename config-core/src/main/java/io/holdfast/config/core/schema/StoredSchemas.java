@@ -34,8 +34,8 @@ public final class StoredSchemas {
   private final PutRequest put;
 
   /**
-   * The profiles of each schema, by its ID, which contains a hash of the content. Empty for a
-   * schema that cannot be read.
+   * Caches the profiles of each stored schema, by schema ID. An entry never becomes stale, because
+   * the ID contains a hash of the schema. The Optional is empty if the schema cannot be read.
    */
   private final Map<String, Optional<List<String>>> knownProfiles = new HashMap<>();
 
@@ -70,9 +70,11 @@ public final class StoredSchemas {
   }
 
   /**
-   * After a rolled-back deployment, makes this schema the most recent one for its profiles again.
+   * Writes this instance's schema again if a newer one exists for the same profiles, so that it
+   * becomes the most recent one. That is needed after a deployment was rolled back.
    *
-   * @return false if that has to wait until another version has stopped
+   * @return false if nothing was written because another version with these profiles is still
+   *     running
    */
   boolean supersedeOthers() {
     List<Version> versions = versions();
@@ -92,9 +94,9 @@ public final class StoredSchemas {
   }
 
   /**
-   * Makes this schema the most recent one again after a deployment that was undone while this
-   * instance kept running. It acts only if the newer version had no running instance at the
-   * previous call too, because one may be about to start.
+   * Makes this instance's schema the most recent one again if a newer version of the application
+   * was deployed and then removed. The newer version must have had no running instance at two calls
+   * in a row, because after only one call its instances may just be about to start.
    */
   public void supersedeAbandoned() {
     Optional<Version> rival =

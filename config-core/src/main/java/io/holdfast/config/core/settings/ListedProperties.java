@@ -15,8 +15,9 @@ public record ListedProperties(List<String> live, List<String> restart, boolean 
   public static final ListedProperties NONE = new ListedProperties(List.of(), List.of(), false);
 
   /**
-   * The text that reports show, in place of the code that reads a property only once, if the
-   * property is listed as requiring a restart.
+   * For a property that needs a restart, status reports name the code that reads it only once. They
+   * show this text instead if the restart is required by the setting
+   * {@code holdfast.config.restart-properties}.
    */
   public static final String READER =
       "the application, according to " + ConfigSetting.RESTART_PROPERTIES.key();

@@ -44,8 +44,9 @@ public final class NamedSources {
   }
 
   /**
-   * Returns the value of a setting that an additional source inherits from the first. It gets a
-   * lower ordinal and its own cache file, and does not inherit the restart setting.
+   * Returns the value of a setting that an additional source inherits from the first source. Most
+   * values are copied. The ordinal is lowered by {@code position}, the cache file gets the source's
+   * name as a suffix, and {@code holdfast.config.restart} is not inherited.
    */
   private static Optional<String> inherited(
       String key, String name, int position, SettingReader first) {

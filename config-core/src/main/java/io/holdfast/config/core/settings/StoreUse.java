@@ -22,7 +22,7 @@ public record StoreUse(Extent extent, Level level, Optional<String> notice) {
     NONE,
     /** The process writes nothing, and starts without the store if necessary. */
     READ_ONLY,
-    /** The store ends with the process, so its values are not cached. */
+    /** The store is temporary and ends with this process, so its values are not cached on disk. */
     TEMPORARY,
     FULL
   }

@@ -19,10 +19,12 @@ public interface EvidenceSource {
   List<Evidence> ofRecentChanges();
 
   /**
-   * Returns the state of each property that a run of a rollout changes on this instance.
+   * Returns the state, such as applied or overridden, of each property that a rollout changes on
+   * this instance.
    *
-   * @param concerned returns those properties for a snapshot, each with the key that overrides it,
-   *     if any
+   * @param run the ID of one attempt to roll out a draft
+   * @param concerned given a snapshot, returns the properties that the rollout changes, each with
+   *     the key that overrides it, if any
    */
   List<Evidence> ofRun(
       String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned);

@@ -241,7 +241,7 @@ public final class InstanceReport implements AutoCloseable {
    * Updates what the status report says about this instance's rollouts. The leader waits for new
    * results, so they are written at once, and retried every second.
    *
-   * @param id the instance ID by which rollouts select it; empty while they must not
+   * @param id the instance ID by which rollouts select it; empty while it must not be selected
    * @param restart the instance's answer to restart requests; empty if it does not restart itself
    */
   public synchronized void takesPart(
@@ -386,7 +386,8 @@ public final class InstanceReport implements AutoCloseable {
       }
       confined = true;
       if (wroteUnconfined) {
-        // Take a new lease, because using the old one requires permission on all of its keys.
+        // Switch to a new lease. The old one is attached to the key that was just denied, and using
+        // a lease requires permission on all of its keys.
         writer.abandonLease();
       }
       write(json);

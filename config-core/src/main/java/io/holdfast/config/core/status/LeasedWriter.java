@@ -121,7 +121,10 @@ public final class LeasedWriter implements AutoCloseable {
     return lease.filter(Lease::isAlive).isPresent();
   }
 
-  /** Stops renewing the lease without revoking it: it belongs to a store that was replaced. */
+  /**
+   * Stops renewing the lease and forgets it, without revoking it. Used when the lease can no longer
+   * be used, for example because the store was replaced.
+   */
   public void abandonLease() {
     lease.ifPresent(Lease::abandon);
     lease = Optional.empty();

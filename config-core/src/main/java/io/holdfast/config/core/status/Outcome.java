@@ -13,8 +13,9 @@ import java.util.function.UnaryOperator;
  *
  * @param rejected the fields, beans and keys that keep a previous value or have no effect, each
  *     with the reason
- * @param published the same entries, with reasons that do not depend on the text of a value: for
- *     reports and health checks, whose readers may have no permission on the values
+ * @param published the entries of {@code rejected}, with reasons that reveal nothing of a value.
+ *     Status reports and health checks show these, because their readers may have no permission to
+ *     read the values
  * @param restartRequired the changed properties that are read only at startup
  * @param complete whether nothing keeps the value of an earlier revision
  * @param startable whether the beans can be created from this revision

@@ -22,8 +22,9 @@ final class StateSurvey {
   private static final System.Logger LOG = Loggers.named("internal.StateSurvey");
 
   /**
-   * The minimum pause before unchanged values are examined again. A property's state changes when
-   * the application first reads it, which must not cause a report every second.
+   * The minimum time between two examinations of the properties while no value changes. A
+   * property's state also changes when the application first reads it; without this pause, such
+   * reads could cause a new status report every second.
    */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 

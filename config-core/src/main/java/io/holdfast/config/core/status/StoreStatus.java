@@ -9,9 +9,12 @@ import java.util.List;
  * @param store its endpoints
  * @param connected whether it is connected, so that every change arrives
  * @param since when this status began
- * @param wrongStore whether a store responds, but lacks the expected name
- * @param retained the properties that keep the values of a store that was replaced
- * @param startFallback the properties for which the instance fell back to the last good start
+ * @param wrongStore whether the store is ignored because it does not have the name that
+ *     {@code holdfast.config.store-name} requires
+ * @param retained the properties that keep their last known values, because the store was replaced
+ *     by one that lacks them; all properties if {@code wrongStore} is true
+ * @param startFallback the properties for which the instance started with the values of the last
+ *     successful start, because an earlier start had failed
  */
 public record StoreStatus(
     String store,

@@ -136,8 +136,8 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
       byProvider |= isContainer(frame) && frame.getClassName().endsWith(".InstanceImpl");
     }
     if (outer.get(0).getMethodName().equals("<init>")) {
-      // The lookup comes from a constructor, as when another config source reads its settings while
-      // the Config is being built. It therefore happens only once.
+      // The outermost Config method on the stack is its constructor, as when another config source
+      // reads its settings while the Config is being built. Such a lookup happens only once.
       return Purpose.ONCE;
     }
     return (byContainer && !byProvider) || isIn(callers.get(0), "io.quarkus.runtime.generated.")

@@ -38,8 +38,8 @@ public final class Reads {
 
   private enum Phase {
     /**
-     * No container reports when the application's startup ends, so a lookup during startup cannot
-     * be told from a later one that may be repeated.
+     * No container has announced that it will report the end of the application's startup. So
+     * lookups during startup cannot be distinguished from later ones, which may be repeated.
      */
     UNKNOWN,
     STARTING,
@@ -69,8 +69,8 @@ public final class Reads {
   private record Version(long number, ConfigSnapshot snapshot) {}
 
   /**
-   * A cached lookup result. It is valid only for the snapshot's property map that it weakly
-   * references.
+   * A cached lookup result, with a weak reference to the property map of the snapshot that it came
+   * from. It is valid only for snapshots that have that same map.
    */
   private static final class Found extends WeakReference<Object> {
     private final StoredProperty property;
@@ -255,9 +255,10 @@ public final class Reads {
   }
 
   /**
-   * Records a lookup by code that is expected to read the property again after changes. Drops
-   * earlier records that took the same call site, or for a change observer the same class, to read
-   * the property only once.
+   * Records a lookup by code that is expected to read the property again after changes. This
+   * disproves some earlier "read only once" records, which are dropped. If the caller is a change
+   * observer, these are all records from its class. Otherwise, they are the records of the same
+   * call site that were made during startup on another thread.
    */
   private void repeated(String name, Name known, Caller caller, long number) {
     Site site = site(caller);
@@ -406,7 +407,8 @@ public final class Reads {
 
   /**
    * Returns the code that read the property once, before the change numbered {@code since}.
-   * Includes code that read all properties under a prefix before this one existed.
+   * Includes code that read all properties under one of the name's prefixes, at a time when this
+   * property did not exist yet.
    *
    * @param anyValue whether to include code that read the same value that is now in effect
    */

@@ -76,8 +76,9 @@ public final class Site {
     }
     String location = locationOf(type);
     String mainJar = System.getProperty("java.class.path", "").split(File.pathSeparator, 2)[0];
-    // A class counts as framework code if it is in the same directory as the libraries. In an
-    // uber-jar, that leaves only the package name to decide.
+    // The class is in a vendor's package. It is framework code if it is in the same directory as
+    // the MicroProfile Config API, or is not in a typical location of application code. In an
+    // uber-jar all classes share one directory, so the package name alone decides.
     return directoryOf(location).equals(directoryOf(locationOf(Config.class)))
         || !(APPLICATION.matcher(location).matches()
             || (mainJar.endsWith(".jar") && location.endsWith("/" + new File(mainJar).getName())));

@@ -21,8 +21,8 @@ public final class SmallRyeCalls {
   private SmallRyeCalls() {}
 
   /**
-   * Returns whether the calling thread is inside SmallRye's lookup of a map, a list or a single
-   * value.
+   * Returns which kind of SmallRye lookup the calling thread is in: that of a map, a list or a
+   * single value.
    */
   public static Kind current() {
     List<StackWalker.StackFrame> frames =

@@ -111,7 +111,8 @@ public final class SmallRyeNames {
    * whether that succeeded. Newer SmallRye releases drop the views when the application asks for
    * the latest names, so they may have to be installed again.
    *
-   * @param ifAbsent runs before each installation, unless the views are still in place
+   * @param ifAbsent runs just before the views are installed; not called if they are already in
+   *     place
    */
   @SuppressWarnings("unchecked") // The cast is safe: the reference gets another instance of the
   // class that it already holds.

@@ -31,8 +31,9 @@ final class MappingDeclarations {
 
   /**
    * Whether the config mapping belongs to the runtime, such as Quarkus, rather than to the
-   * application. Only then can the store check maps with {@code @WithUnnamedKey} or
-   * {@code @WithKeys}, because it tries a runtime's fixed name segments before map keys.
+   * application. Maps with {@code @WithUnnamedKey} or {@code @WithKeys} are checked only in the
+   * runtime's mappings. In such a map, a name segment may be either a map key or a fixed name, and
+   * only for the runtime's settings does the store try the fixed names first.
    */
   private final boolean ofRuntime;
 

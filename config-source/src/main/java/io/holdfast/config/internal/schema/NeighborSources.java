@@ -37,8 +37,9 @@ final class NeighborSources {
           PAYARA + "EnvironmentConfigSource");
 
   /**
-   * Matches the sources that are known to be empty if they list no names, or to report only runtime
-   * state such as a bound port. Other sources may just be unable to list their names.
+   * Matches the classes of the config sources whose empty list of property names can be trusted:
+   * they really are empty, or only report runtime state such as a bound port. Any other source that
+   * lists no names may just be unable to list them.
    */
   private static final Pattern EMPTY_IF_UNLISTED =
       Pattern.compile(
@@ -67,7 +68,8 @@ final class NeighborSources {
    * The value that applies if the store has none.
    *
    * @param exists whether there may be such a value
-   * @param text the value, if it may be published
+   * @param text the value, if it may appear in the schema, because it is from the application's
+   *     files or a default in the code
    */
   record Fallback(boolean exists, Optional<String> text) {
     static final Fallback UNKNOWN = new Fallback(true, Optional.empty());

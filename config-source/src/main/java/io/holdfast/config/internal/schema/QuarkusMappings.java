@@ -155,8 +155,9 @@ final class QuarkusMappings {
       }
     }
     if (inGroups.contains(setting)) {
-      // Quarkus reads a setting in an optional group, a map or a list only if the Config lists the
-      // setting's own name. So keep only the aliases that an interceptor renames to that name.
+      // Quarkus reads a setting in an optional group, a map or a list only if the setting's own
+      // name is among the Config's property names. A value under an alias therefore has an effect
+      // only if an interceptor renames the alias to that name. Drop the other aliases.
       names.removeIf(
           name ->
               !name.equals(setting)

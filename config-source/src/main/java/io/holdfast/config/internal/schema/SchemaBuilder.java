@@ -254,8 +254,9 @@ final class SchemaBuilder {
   /**
    * Returns schema entries for the settings that the runtime reads only at startup, but that the
    * application also injects with live updates. Each gets two entries, one that requires a restart
-   * and one that does not, because both are true of a change. Settings with aliases are skipped: an
-   * entry for one name would stop the store from checking the aliases.
+   * and one that does not, because a change reaches the application at once, but the runtime only
+   * after a restart. Settings with aliases are skipped: an entry for one name would stop the store
+   * from checking the aliases.
    */
   private Stream<PropertySchema> injectedSettings(RuntimeSchema runtime) {
     return application.usages().stream()
