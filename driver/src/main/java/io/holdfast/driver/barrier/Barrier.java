@@ -79,7 +79,8 @@ public final class Barrier {
     }
     long createRevision = up.get().createRevision();
     try (WatchedKeys keys = WatchedKeys.open(connection, KeyRange.single(key))) {
-      // A barrier that was lifted and raised again has a different create revision.
+      // Wait until the key is gone or has a different create revision. The latter means that the
+      // barrier was lifted and then raised again, which also ends the wait.
       return keys.await(
               createRevision,
               () ->

@@ -21,7 +21,8 @@ abstract class FlowSubscription<T> implements Flow.Subscription {
 
   private final Queue<T> items = new ConcurrentLinkedQueue<>();
   private final AtomicLong demand = new AtomicLong();
-  // Starts at 1, so that no signal is delivered before onSubscribe returns.
+  // The number of events that the delivery loop has yet to handle. It starts at 1, as if a thread
+  // were already delivering, so that no signal is delivered before onSubscribe returns.
   private final AtomicInteger news = new AtomicInteger(1);
   private volatile Optional<Throwable> failure = Optional.empty();
   private volatile boolean ended;

@@ -41,7 +41,10 @@ final class Freshness {
     change(() -> revision = Math.max(revision, newRevision));
   }
 
-  /** Resets the revision after a new listing. It may decrease if the store was replaced. */
+  /**
+   * Sets the revision after the watch has read all keys of its range. The revision may decrease if
+   * the store was replaced.
+   */
   void restarted(long newRevision) {
     change(
         () -> {
@@ -87,7 +90,7 @@ final class Freshness {
     }
   }
 
-  /** Waits for the first listing, and throws if the watch fails or ends before it. */
+  /** Waits until the watch has read the initial keys. Throws if the watch fails or ends first. */
   void awaitFirst() {
     lock.lock();
     try {

@@ -9,10 +9,11 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Generates IDs that are unique across processes, starting at 1. Thread-safe.
  *
- * <p>IDs are reserved in blocks, so only one call per block contacts the store. They increase
- * within an instance, but are not ordered across instances. When a process exits, the rest of each
- * instance's block is skipped; a block whose response was lost may be skipped too. A store that is
- * restored from a backup reissues the IDs that were reserved after that backup.
+ * <p>IDs are reserved in blocks, so only one call per block contacts the store. The IDs from one
+ * {@code IdSequence} object increase, but those from different objects are not ordered. When a
+ * process exits, the unused IDs of its blocks are skipped. A whole block may be skipped if the
+ * response to its reservation was lost. A store that is restored from a backup reissues the IDs
+ * that were reserved after that backup.
  */
 public final class IdSequence {
   /** A reserved block of IDs that ends with {@code last}. */

@@ -30,9 +30,10 @@ import java.util.UUID;
  * cause. To decide that, every write also stores a random signature in a second key, in the same
  * revision. The signature at the first revision that changed the key identifies the writer.
  *
- * <p>A key can become absent again, so a condition on its absence does not stop an attempt that is
- * delayed beyond its retry. Such a write names a <em>fence</em>: an existing key on which the write
- * is also conditional, and which each retry rewrites with the same value.
+ * <p>The condition "the key does not exist" needs more care. If a retry creates the key and someone
+ * deletes it, a delayed first attempt could create it again. Such a write therefore also requires
+ * that another, existing key is unchanged: the <em>fence</em>. Each retry rewrites the fence with
+ * the same value, which makes the delayed attempt fail.
  */
 final class IdempotentWrite {
   /**
@@ -168,14 +169,15 @@ final class IdempotentWrite {
       return OptionalLong.empty();
     }
     if (seen.stored().isEmpty()) {
-      // Other clients may have created and deleted the key before this write created it.
+      // The key was missing before the write. Check the revision that created the current key
+      // first: the search below could miss it if other clients created and deleted the key earlier.
       long created = now.stored().orElseThrow().createRevision();
       if (isSignedAt(created, signature)) {
         return OptionalLong.of(created);
       }
     }
-    // A changed key never returns to its old mod revision, so a binary search finds the first
-    // change.
+    // Find the first revision that changed the key, to check whether this write made it. A binary
+    // search works because a changed key never returns to its old mod revision.
     long unchanged = seen.revision();
     long changed = now.stored().map(KeyValue::modRevision).orElse(now.revision());
     while (changed - unchanged > 1) {

@@ -14,8 +14,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Wakes a consumer when an element may have become available. It also signals when its watch is
- * established: the consumer's next read finds earlier changes, and later changes signal again.
+ * Watches a queue, and wakes a waiting consumer when an element may have become available. It also
+ * wakes the consumer when the watch is established, because an element may have arrived before the
+ * watch could report it.
  */
 final class QueueSignal implements WatchListener, AutoCloseable {
   private final QueueKeys keys;

@@ -47,8 +47,8 @@ final class WatchSubscription extends FlowSubscription<WatchNotice> {
     Part next = new Part();
     part = next;
     if (nextRevision <= Math.max(1, request.fromRevision())) {
-      // No earlier watch has advanced beyond the requested start, so open the original request
-      // instead of resuming.
+      // This is the first watch, or the earlier ones have not got past the requested start
+      // revision. There is nothing to resume, so send the subscriber's original request.
       next.open(request);
     } else {
       resume(next);
@@ -59,8 +59,9 @@ final class WatchSubscription extends FlowSubscription<WatchNotice> {
   }
 
   /**
-   * Resumes the watch, first checking that the store has the last revision. If not, the store was
-   * replaced, and a watch from that revision would stay silent for a long time.
+   * Opens a new watch where the previous one stopped. It first checks that the store has the last
+   * revision received. If not, the store was replaced, and a watch from that future revision would
+   * stay silent for a long time, so the watch starts over instead.
    */
   private void resume(Part next) {
     connection

@@ -215,8 +215,8 @@ final class LeasedRegistration implements Registration {
     calls.notListed(Failures.naming(key.toString(), failure));
     calls.deliver();
     if (state != ErrorState.CONNECTION_CLOSED) {
-      // Cap the backoff: after an outage, the key must be back before service lists drop the
-      // instance.
+      // Cap the backoff at a quarter of the TTL. After an outage, clients keep a missing instance
+      // in their ServiceList for only one more TTL, and the key must be rewritten by then.
       long pauseMillis =
           Math.min(PAUSE_MILLIS << Math.min(before, DOUBLINGS_MAX), ttl.toMillis() / 4);
       Threads.later(pauseMillis, this::step);

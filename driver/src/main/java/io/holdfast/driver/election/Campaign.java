@@ -35,8 +35,8 @@ import java.util.function.Consumer;
  * waits for the deletion of the preceding key. If its key is lost, it rejoins at the end.
  *
  * <p>Until the first lease is granted, any failure ends the campaign, so that the caller learns
- * that the store is unreachable. Afterwards it retries after connection failures and, once it has
- * had to wait, after rejected requests too.
+ * that the store is unreachable. After that, connection failures are retried. Requests that the
+ * store rejects are retried only once the candidate has had to wait.
  */
 final class Campaign {
 
@@ -181,8 +181,8 @@ final class Campaign {
       String folder = CoordinationKeys.electionsOf(name);
       Optional<String> instance = recipes.instance();
       if (!folder.isEmpty() && instance.isPresent()) {
-        // Store the instance's name in a separate key, because the value of the candidate's key is
-        // the proclamation that the application chose.
+        // Store the name of the application instance in a separate key. It cannot go into the
+        // candidate's key, whose value (the proclamation) is chosen by the application.
         write =
             write.then(
                 PutRequest.of(

@@ -84,8 +84,9 @@ public final class Election {
   }
 
   /**
-   * Campaigns for a {@link Candidacy}. The term is not registered for closing at shutdown, because
-   * the candidacy resigns once its task has returned.
+   * Campaigns and waits until elected, on behalf of a {@link Candidacy}. Unlike with the public
+   * methods, the term is not closed automatically at shutdown: the candidacy itself resigns once
+   * the application's task has returned.
    */
   Term campaign(String proclamation, Optional<Bytes> formerKey) throws InterruptedException {
     return await(newCampaign(proclamation, formerKey).start());

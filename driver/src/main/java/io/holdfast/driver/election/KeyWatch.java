@@ -61,7 +61,8 @@ final class KeyWatch implements UrgentListener, AutoCloseable {
     if (late) {
       opened.close();
     } else if (opened.isClosed()) {
-      // A connection that is being closed may deliver no further callbacks.
+      // The watch is already closed. If its connection is closing, onClosed may never be called, so
+      // report the end here.
       end(Optional.empty());
     }
   }

@@ -32,8 +32,8 @@ final class LeaderTracker implements WatchListener {
     long revision = 0;
     for (WatchEvent event : batch.events()) {
       KeyValue changed = event.keyValue();
-      // Report only at revision boundaries: the states within one revision never existed in the
-      // store.
+      // Notify the listener only after all events of a revision are applied. They are one atomic
+      // change, so a leader computed halfway through may never have existed.
       if (revision != 0 && changed.modRevision() != revision) {
         tellIfChanged();
       }

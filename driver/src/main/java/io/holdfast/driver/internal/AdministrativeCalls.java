@@ -43,8 +43,9 @@ record AdministrativeCalls(Caller caller, Requests requests, BlockingCalls waiti
   }
 
   /**
-   * Sends a change that is executed at most once. Even a harmless repetition is avoided, because it
-   * is often rejected, which would hide that the first execution succeeded.
+   * Sends a request that changes something, and ensures that it is executed at most once. A second
+   * execution may be harmless, but often fails, for example with "already exists". The caller would
+   * then see an error although the change was made.
    *
    * @param name the operation name for metrics and traces, such as {@code members.add}
    */

@@ -99,16 +99,18 @@ final class MemberConnection implements AutoCloseable {
   }
 
   /**
-   * Sends a unary request without a timeout. The member must have responded before, because only an
-   * established connection detects an unresponsive member.
+   * Sends a unary request without a timeout. Call this only after the member has responded to
+   * another request. Only keepalive pings then detect an unresponsive member, and they need an
+   * established connection.
    */
   <Q, A> A askPatiently(MethodDescriptor<Q, A> method, Q request) {
     return only(begin(method, request, CallOptions.DEFAULT));
   }
 
   /**
-   * Sends a request with a streamed response and no timeout. The member must have responded before,
-   * because only an established connection detects an unresponsive member.
+   * Sends a request with a streamed response and no timeout. Call this only after the member has
+   * responded to another request. Only keepalive pings then detect an unresponsive member, and they
+   * need an established connection.
    */
   <Q, A> Messages<A> stream(MethodDescriptor<Q, A> method, Q request) {
     return begin(method, request, CallOptions.DEFAULT);

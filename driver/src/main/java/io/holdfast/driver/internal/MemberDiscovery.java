@@ -44,8 +44,9 @@ final class MemberDiscovery {
   private static final int SETTLED = 16;
 
   /**
-   * The longest pause between refreshes with {@code stickyHost}. It is longer than usual, because
-   * thousands of application instances may have such a connection.
+   * The longest pause between refreshes of the member list if {@code stickyHost} is set, so that
+   * the connection uses only one member. It is longer than usual, because thousands of application
+   * instances may have such a connection.
    */
   private static final long STICKY_PAUSE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 

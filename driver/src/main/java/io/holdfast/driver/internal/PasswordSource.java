@@ -19,10 +19,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Provides the password from a property, a file or the application's provider. The last two may
- * return a different one each time. They are read on a thread that may block, and that is
- * interrupted when no caller waits any more. Without a user, the token in {@code tokenFile} is read
+ * Provides the password from a connection property, a file or the application's {@link
+ * CredentialsProvider}. If no user is configured, it provides the token in {@code tokenFile}
  * instead.
+ *
+ * <p>A file or a provider may return a different password each time. Both are read on a separate
+ * thread that may block. That thread is interrupted when no caller waits for it any more.
  */
 final class PasswordSource {
   private final Settings settings;

@@ -23,12 +23,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The gRPC stream that the leases of a connection, except very short ones, share for their renewals
- * if {@code batchRenewals} is set. It tries each renewal once: retries, failover and authentication
- * are left to {@link UnaryCall}.
+ * One gRPC stream that carries the lease renewals of a connection if {@code batchRenewals} is set.
+ * Leases with a TTL below ten seconds do not use it. It tries each renewal once: retries, failover
+ * and authentication are left to {@link UnaryCall}.
  *
- * <p>Requests are sent on the timer's thread. No lock is held, because the transport holds its own
- * lock when it calls back, which could deadlock.
+ * <p>Requests are sent on the timer's thread. This class holds no lock while it sends: gRPC holds
+ * its own lock when it calls back, so the two locks could deadlock.
  */
 final class RenewalStream {
 

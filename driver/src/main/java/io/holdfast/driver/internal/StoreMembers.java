@@ -94,9 +94,9 @@ final class StoreMembers implements Members {
   }
 
   /**
-   * Runs a membership change, and reports an "unhealthy cluster" error as a definite failure: the
-   * leader checks health before it proposes. For other writes, that error leaves the outcome
-   * unknown.
+   * Runs a membership change, and reports an "unhealthy cluster" error as "nothing was changed".
+   * For other writes, that error leaves the outcome unknown. For a membership change it does not,
+   * because the leader checks the cluster's health before it proposes the change to Raft.
    */
   private static <A> A guarded(Supplier<A> change) {
     try {

@@ -359,7 +359,8 @@ final class StoreRollouts implements Rollouts {
             .addAllProfiles(instance.profiles())
             .setLease(instance.lease());
     instance.labels().forEach((name, value) -> request.addLabels(name + "=" + value));
-    // Safe to retry like a read, because a repeated join returns the same rollout selections.
+    // A join writes to the store, but is safe to retry like a read: repeating it assigns the
+    // instance to the same rollouts.
     JoinResponse joined =
         calls.read("rollouts.join", RolloutsGrpc.getJoinMethod(), request.build());
     return new Joined(

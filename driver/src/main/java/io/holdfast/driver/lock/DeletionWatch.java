@@ -31,7 +31,8 @@ final class DeletionWatch implements UrgentListener {
       Watch watch = connection.watch(request, listener);
       listener.deleted.whenComplete((done, failure) -> watch.close());
       if (watch.isClosed()) {
-        // A connection that is being closed concurrently may never notify this listener.
+        // The watch is already closed. If its connection is closing, onClosed may never be called,
+        // so call it here.
         listener.onClosed(Optional.empty());
       }
     } catch (HoldfastException refused) {

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Describes the keys of a lock's wait queue, which is ordered by create revision, and which keys a
- * waiter must wait for.
+ * Describes the wait queue of a lock: how its keys are named, and which of them block a waiter. The
+ * queue is ordered by create revision.
  *
  * <pre>
  * lock             NAME/LEASE
@@ -64,8 +64,8 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
    */
   record Sight(long revision, Optional<KeyRange> obstacle, long searchedTo) {}
 
-  // Queue keys are read with their values, which are short, because some servers omit the lease
-  // from the response to a keys-only read.
+  // The keys of a lock's queue are read with their values, although only their names, revisions and
+  // leases matter. Some servers omit the lease in a keys-only read, and the values are short.
 
   /**
    * How many keys the first read of the lock's queue returns. The newest key is usually the one to
@@ -154,8 +154,9 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
   }
 
   /**
-   * Returns the read that finds an existing key of the semaphore. If another client uses a
-   * different number of permits, that key shows the number for the error message.
+   * Returns the read to run if a client cannot join a semaphore because others use a different
+   * number of permits. It fetches one key of the semaphore, whose name contains that number, for
+   * the error message. For a lock, the array is empty.
    */
   Operation[] question() {
     return seats.stream()

@@ -7,8 +7,9 @@ import java.util.List;
  * The firing alerts that block staged rollouts. On etcd, and on an earlier release of Holdfast,
  * every call fails with state {@code 0A000}.
  *
- * <p>A layer is an application's prefix, such as {@code config/shop/}, which selects all its
- * alerts, or that of a profile, which selects its own and those for all profiles.
+ * <p>The methods select alerts by a key prefix, the layer. An application's prefix, such as {@code
+ * config/shop/}, selects all alerts of the application. A profile's prefix, such as {@code
+ * config/shop,prod/}, selects the alerts of that profile and those that apply to all profiles.
  */
 public interface Alerts {
   /**

@@ -94,8 +94,9 @@ public record Rollout(
   /**
    * The metadata and approval status of a draft.
    *
-   * @param id changes when the draft is replaced. For a user who may approve it, {@link
-   *     Rollouts#get} appends a suffix if other writes have changed the draft's effect
+   * @param id identifies this version of the draft, and changes when the draft is replaced. If the
+   *     caller may approve the draft, and other writes have since changed what it would do, {@link
+   *     Rollouts#get} appends a suffix to the ID
    * @param author empty without authentication
    * @param needsApproval whether it needs an approval before it can start; false in a listing
    * @param rejection present from a rejection until the next approval
@@ -264,22 +265,24 @@ public record Rollout(
   }
 
   /**
-   * What the instances that a rollout has selected report about the change. While the rollout is in
-   * progress, only {@link Rollouts#get} fills this in. Property names are included only if the user
-   * may read the changed keys, and the instances' reports or configuration. Only the record
-   * components are part of {@code equals}.
+   * Summarizes how a rollout's change has affected the application instances that were selected to
+   * receive it, according to their status reports. While the rollout is in progress, only {@link
+   * Rollouts#get} fills this in. To see property names, the user needs read permission for the
+   * changed keys, and also for the instances' reports or configuration. Only the record components
+   * are part of {@code equals}.
    *
    * @param waitingFor a human-readable description of what the rollout waits for while it is in
    *     progress or still restarts instances, such as "a report from shop-1"
-   * @param evidence only from {@link Rollouts#get}: up to 100 entries, the applied ones last; 20
-   *     once it has ended
+   * @param evidence the state of each changed property on the instances, with the state {@code
+   *     applied} last. Only from {@link Rollouts#get}; up to 100 entries, or 20 once the rollout
+   *     has ended
    * @param unread the changed properties that no selected instance has read
    * @param withoutEvidence the selected instances whose library does not report how it uses
    *     properties
    * @param stillRunning only from {@link Rollouts#get}: the instances that started with the change
    *     and still run, although it was rolled back
    * @param restartCandidates only from {@link Rollouts#get}, while a stage waits for another
-   *     instance to start: those that match it and run without the change
+   *     instance to start: the instances that match the stage and run without the change
    */
   public record Findings(
       Optional<String> waitingFor,
@@ -337,9 +340,9 @@ public record Rollout(
     }
 
     /**
-     * Returns the instances that get a completed rollout's values only when they restart. In a list
-     * of rollouts, an earlier rollout of the same application and profile names only the instances
-     * that still wait for its own changes.
+     * Returns the instances that get a completed rollout's values only when they restart. If {@link
+     * Rollouts#list} returns several rollouts of one application and profile, each of the older
+     * ones names only the instances that still lack that rollout's own changes.
      */
     public Names awaitingRestart() {
       return afterEnd().awaitingRestart();
@@ -376,7 +379,8 @@ public record Rollout(
   }
 
   /**
-   * The selected instances that report one state for a changed property.
+   * One property that a rollout changes, and the instances that report the same state for it, for
+   * example all those on which the new value is {@code overridden}.
    *
    * @param state {@code applied}, {@code startup}, {@code build-time}, {@code overridden}, {@code
    *     rejected} or {@code unread}; a later release may add some

@@ -206,10 +206,11 @@ public interface Rollouts {
   }
 
   /**
-   * Has the cluster's leader restart, one at a time, the application instances that need a restart
-   * to get the stored values.
+   * Restarts the application instances that need a restart to get the stored values. The cluster's
+   * leader restarts them one at a time.
    *
-   * @param layer selects the instances that read it, such as {@code config/shop,prod/}
+   * @param layer a key prefix such as {@code config/shop,prod/}; only the instances that read their
+   *     configuration from it are restarted
    * @param startTimeout how long an instance may take to come back; zero for five minutes
    * @param allowDowntime whether the last ready instance may be restarted too
    * @return the rollout that shows the progress; empty if no instance waits
@@ -226,14 +227,14 @@ public interface Rollouts {
   Overlay overlay(String draftId);
 
   /**
-   * Called by a starting instance, to be selected for any rollout with {@link Plan#restart} whose
-   * current stage needs another instance. Requires the permissions of an instance, and can be
-   * repeated.
+   * Asks whether an application instance that is starting should start with a rollout's changes.
+   * The store selects the instance for each rollout with {@link Plan#restart} whose current stage
+   * needs another instance. The call requires the permissions of an instance, and can be repeated.
    *
-   * <p>If the instance is selected, the store writes its first status report under its lease. Every
-   * later report must have the same ID, or the instance counts as stopped. If the call fails, the
-   * instance may still have been selected: an instance that then starts with the stored values must
-   * use another ID.
+   * <p>If the instance is selected, the store writes the instance's first status report, attached
+   * to {@link Joining#lease}. Every later report must have the same {@link Joining#id}, or the
+   * instance counts as stopped. If the call fails, the instance may still have been selected: an
+   * instance that then starts with the stored values must use another ID.
    */
   default Joined join(Joining instance) {
     throw new HoldfastException(

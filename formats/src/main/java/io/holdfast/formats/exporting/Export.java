@@ -22,11 +22,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the keys of a folder as a file. The caller reads the keys of all {@link #prefixes}. */
+/**
+ * Exports the keys under a prefix (the folder), such as {@code config/shop/}, as a file. The caller
+ * reads the keys under all {@link #prefixes} from the store, and passes them to {@link #write}.
+ */
 public final class Export {
   /** The layout of the exported file. */
   public enum Style {
-    /** A file with one line for each key, named relative to the folder. */
+    /** A file with one line for each key, named without the exported prefix. */
     FLAT,
     /** The properties that an application gets, written like its own configuration file. */
     APPLICATION,
@@ -62,8 +65,8 @@ public final class Export {
     this.folder = style == Style.APPLICATION ? ProfileLayers.asFolder(folder) : folder;
     this.style = style;
     this.syntax = syntax;
-    // Treat the folder as an application's base folder, such as config/shop/, whose profiles are in
-    // sibling folders such as config/shop,prod/.
+    // Treat the exported prefix as an application's, such as config/shop/. The keys of its profiles
+    // are then under prefixes such as config/shop,prod/.
     layers =
         style == Style.APPLICATION && profiles
             ? ProfileLayers.of(this.folder, Optional.of(this.folder))
@@ -90,16 +93,17 @@ public final class Export {
   }
 
   /**
-   * Returns the key prefixes to read: the folder and, if profiles are included, the common prefix
-   * of their folders, such as {@code config/shop,}.
+   * Returns the key prefixes to read: the exported one, such as {@code config/shop/}, and, if
+   * profiles are included, the prefix that all profiles share, such as {@code config/shop,}.
    */
   public List<String> prefixes() {
     return Stream.concat(Stream.of(folder), layers.map(ProfileLayers::prefix).stream()).toList();
   }
 
   /**
-   * Returns the key prefixes to read for only these profiles: the folder and each profile's folder.
-   * For an empty list, the same as {@link #prefixes()}.
+   * Returns the key prefixes to read for only these profiles: the exported prefix, such as {@code
+   * config/shop/}, and one for each profile, such as {@code config/shop,prod/}. For an empty list,
+   * the same as {@link #prefixes()}.
    */
   public List<String> prefixes(List<String> profiles) {
     if (profiles.isEmpty()) {
@@ -128,8 +132,8 @@ public final class Export {
     int length = Octets.utf8(folder).length();
     SortedMap<Octets, StoredValue> keys = new TreeMap<>();
     stored.forEach((key, value) -> keys.put(key.dropFirst(length), value));
-    // Find the keys that would set the same property, even if this folder is not an application's:
-    // the file may later be imported into one that is.
+    // Look for keys that would set the same property, such as a.b and a/b. Do so even if no
+    // application reads the exported prefix: the file may later be imported under one that is read.
     Layers places = Layers.DEFAULT.or(Layers.only(folder));
     if (style == Style.EXACT) {
       Set<Octets> contested =
@@ -203,8 +207,9 @@ public final class Export {
   }
 
   /**
-   * Returns a model of an application whose keys are the exported folder's. If the folder is the
-   * empty prefix, a slash is put before each key, because the model needs a non-empty prefix.
+   * Wraps the exported keys in an {@code Application}, which computes the properties that they set.
+   * That class needs a non-empty key prefix, so a slash is put before each key if the exported
+   * prefix is empty.
    */
   private Application model(SortedMap<Octets, StoredValue> stored) {
     Octets front = Octets.utf8(folder.isEmpty() ? "/" : "");

@@ -23,8 +23,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Computes the properties that an application gets from its folder and its profiles' folders, by
- * the ConfigSource's own rules. A value that differs under a profile gets a name such as {@code
+ * Computes the properties that an application gets from the keys under its prefix and its profiles'
+ * prefixes, such as {@code config/shop/} and {@code config/shop,prod/}. It does so by the
+ * ConfigSource's own rules. A value that differs under a profile gets a name such as {@code
  * %prod.greeting}.
  */
 final class LayerProperties {
@@ -88,9 +89,10 @@ final class LayerProperties {
   }
 
   /**
-   * Throws if a section of a stored document depends on a combination of profiles, which a {@code
-   * %profile.} prefix cannot express. A section in a profile's own folder or file may name only
-   * that profile.
+   * Throws if part of a stored YAML or properties file applies only under a combination of
+   * profiles, which a {@code %profile.} prefix cannot express. Examples are a section for {@code
+   * prod & eu}, and a section for {@code eu} in a file that itself belongs to the profile {@code
+   * prod}.
    */
   private static void checkConditions(Application.Parsed parsed, Application application) {
     StoredKey key = parsed.key();
@@ -123,8 +125,8 @@ final class LayerProperties {
     Map<String, StoredClaim> winners = new HashMap<>();
     for (String name : config.allNames()) {
       StoredClaim claim = config.winner(name).orElseThrow();
-      // By Spring's rules, a name such as %dev.port is not listed while its profile is inactive,
-      // but the export must include it.
+      // A Spring application does not see %dev.port among its property names while the profile dev
+      // is inactive. The export covers all profiles, so it must include such names anyway.
       boolean listed =
           claim.property().isListed()
               || (config.dialect() == Dialect.SPRING && ProfileNames.isMarked(name));

@@ -29,8 +29,9 @@ import java.util.stream.Stream;
 
 /**
  * Exports an application's keys, including those of its profiles, as one multi-document Spring Boot
- * file, lowest priority first. Each document's {@code on-profile} condition combines the profiles
- * from the folder, file name, section and property names that its values came from.
+ * file, lowest priority first. Each document's {@code on-profile} condition combines all profiles
+ * that its values depend on. A profile may come from the key prefix, the name of a stored file, a
+ * section of that file, or a {@code %profile.} prefix.
  */
 final class SpringExport {
   private static final int SECTIONS_MAX = 1000;

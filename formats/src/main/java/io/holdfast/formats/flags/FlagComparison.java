@@ -18,8 +18,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Compares two versions of a feature flag document, flag by flag. Long definitions are shortened,
- * but only where both versions are the same.
+ * Compares two versions of a feature flag document, flag by flag. In the result, a long definition
+ * is shortened by omitting text that both versions share.
  */
 public final class FlagComparison {
   private static final String PERCENTAGE = "";

@@ -78,8 +78,8 @@ record Share(List<?> on, List<?> off) {
    * Returns a copy of a targeting rule without the weights of this split, to check whether two
    * rules differ only in their percentage.
    */
-  @SuppressWarnings("ReferenceEquality") // Buckets are compared by identity, because an equal list
-  // elsewhere in the rule is not a bucket.
+  @SuppressWarnings("ReferenceEquality") // Only these two list objects hold the split's weights.
+  // An equal list elsewhere in the rule must stay unchanged.
   Object withoutWeights(Object rule) {
     if (rule == on || rule == off) {
       return ((List<?>) rule).subList(0, 1);

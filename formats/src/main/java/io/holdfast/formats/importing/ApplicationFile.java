@@ -42,8 +42,8 @@ public final class ApplicationFile {
   public record Source(String path, String profile, int rank, boolean spring) {}
 
   /**
-   * Phrases the fix that an error message suggests, using only the command-line options that exist
-   * for a folder of application files.
+   * Turns the remedy in an error message into a command-line option, such as {@code --dialect}. It
+   * names only the options that exist when a whole directory of configuration files is read.
    */
   public static final Remedy.Wording WORDING =
       remedy ->
@@ -152,7 +152,7 @@ public final class ApplicationFile {
 
   /**
    * Returns whether a file must be stored whole, because a section has a Spring profile expression,
-   * such as {@code !prod}, that no per-profile folder can represent.
+   * such as {@code !prod}, that no profile's key prefix can represent.
    */
   public static boolean needsDocument(List<Section> sections, Dialect dialect) {
     // Collect into a list instead of stopping at the first match, so that every profile condition
@@ -278,8 +278,9 @@ public final class ApplicationFile {
   }
 
   /**
-   * Returns the keys to store for the file, by profile and then by path within that profile's
-   * folder. Empty if the file is stored whole.
+   * Returns the keys to store for the file, by profile and then by name. Names are relative to the
+   * profile's key prefix, such as {@code config/shop,prod/}. Empty if the whole file is stored
+   * under one key.
    */
   Map<String, Map<String, Octets>> keys() {
     return keys;

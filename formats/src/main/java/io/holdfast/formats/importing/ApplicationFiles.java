@@ -38,7 +38,7 @@ public final class ApplicationFiles {
   /**
    * The value of one property for one profile, and the file that it comes from.
    *
-   * @param path the key within the profile's folder, as the file spells it
+   * @param path the key without the profile's key prefix, as the file spells it
    */
   public record Setting(String path, Octets value, ApplicationFile.Source file) {
     Setting withValueOf(Setting other) {
@@ -57,7 +57,8 @@ public final class ApplicationFiles {
    * the same framework; see {@link ApplicationFile#inOneDialect}.
    *
    * @param inherited the properties from files that all applications share, by profile. They
-   *     override the application's general files, but not its files for that profile
+   *     override the application's files without a profile, such as {@code application.yaml}, but
+   *     not its profile files, such as {@code application-prod.yaml}
    * @throws IllegalArgumentException if the merged result cannot be represented as keys
    */
   public ApplicationFiles(
@@ -83,8 +84,9 @@ public final class ApplicationFiles {
   }
 
   /**
-   * Warns if a profile's own file and another profile's section of a shared file set the same
-   * property. Spring lets the profile's file win, but in the store the last active profile does.
+   * Warns if a property is set both in a profile's own file, such as {@code application-prod.yaml},
+   * and in another profile's section of {@code application.yaml}. With both profiles active, Spring
+   * lets the profile's file win, but in the store the last active profile wins.
    */
   private void noteSectionsOverFiles() {
     Map<String, List<Setting>> ofFiles = new HashMap<>();
@@ -180,8 +182,9 @@ public final class ApplicationFiles {
     layer.putAll(stronger);
     ApplicationFile document = documents.get(profile);
     if (document != null && dialect != Dialect.SPRING) {
-      // A key for a list element would replace only that element of the list in a file that is
-      // stored whole, not the entire list, so refuse the combination.
+      // This profile also has a file that is stored whole under one key. If both files set the same
+      // list, a key such as hosts[0] would replace only one element of the stored file's list, not
+      // the entire list. Refuse that combination.
       Set<String> units = document.units();
       for (String list : WholeLists.indexed(stronger.keySet())) {
         if (units.contains(list)) {
@@ -223,8 +226,9 @@ public final class ApplicationFiles {
     if (other != null) {
       throw inexpressible(file, other.source(), "both have such expressions");
     }
-    // In the store, a single key always overrides a file that is stored whole. Refuse keys from
-    // lower-priority files that would wrongly win.
+    // This file will be stored whole under one key, and in the store a separate key always
+    // overrides such a file. Refuse it if a lower-priority file sets one of the same properties,
+    // because that file's key would wrongly win.
     Set<String> units = file.units();
     layers.forEach(
         (layer, settings) ->

@@ -202,8 +202,8 @@ final class ApplicationProperties {
   }
 
   /**
-   * Returns a property's key relative to its folder, such as {@code db/host} for {@code db.host} if
-   * {@code nested} is true.
+   * Returns a property's key without the application's key prefix, such as {@code db/host} for
+   * {@code db.host} if {@code nested} is true.
    */
   static String path(Entry entry, boolean nested) {
     Optional<String> path = PropertyName.toPath(entry.name(), nested);

@@ -59,8 +59,8 @@ public final class CheckoutContent {
       List.of(
           new Sign("ENC\\[AES256_GCM,data:", encrypted("SOPS")),
           new Sign("\\$ANSIBLE_VAULT;\\d", encrypted("Ansible Vault")),
-          // A value may be the application's own template, so only Helm's names, such as .Values,
-          // mark it as unrendered.
+          // Detects an unrendered Helm template. "{{" alone is not enough, because a value may be a
+          // template that the application uses. Require a name from Helm too, such as .Values.
           new Sign(
               "\\{\\{(?:[^{}]{0,200}?[\\s($-])?(?:\\.(?:Values|Release|Chart|Files)\\.|include \")",
               TEMPLATE));
@@ -69,8 +69,9 @@ public final class CheckoutContent {
   private static final Pattern MARKER = Pattern.compile("(?:<{7}|>{7}|\\|{7})(?:\\s|$)");
 
   /**
-   * These patterns match only a possible conflict marker or template: within a value, the text can
-   * be an underline, a banner or the application's own template.
+   * Matches text that may be a Git conflict marker, such as {@code =======}. It is not proof:
+   * within a value, the same text can be an underline or a banner. Likewise, the template patterns
+   * below also match an application's own templates.
    */
   private static final Pattern POSSIBLE_MARKER =
       Pattern.compile("(?:<{7,}+|>{7,}+|\\|{7,}+|={7,}+)(?:\\s|$)");
@@ -127,7 +128,8 @@ public final class CheckoutContent {
     if (text.length() <= PATH_LENGTH_MAX && LINK.matcher(text).matches()) {
       throw refusal(1, LINK_AS_TEXT);
     }
-    // A file that also has a ConfigMap is accepted, because the import skips its other objects.
+    // Reject a Kubernetes SealedSecret or ExternalSecret, unless the file also has a ConfigMap. In
+    // that case the import reads the ConfigMap and skips the other objects.
     Matcher object = SECRET_OBJECT.matcher(text);
     if (text.contains("apiVersion") && object.find() && !CONFIG_MAP.matcher(text).find()) {
       throw refusal(

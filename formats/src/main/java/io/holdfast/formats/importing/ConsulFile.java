@@ -77,8 +77,8 @@ final class ConsulFile {
   }
 
   /**
-   * Returns the longest suffix of the target folder that all keys start with. For example, it is
-   * {@code shop/} for the folder {@code config/shop/} and the key {@code shop/port}.
+   * Returns the longest suffix of the import's target key prefix that all keys start with. For
+   * example, it is {@code shop/} for the prefix {@code config/shop/} and the key {@code shop/port}.
    */
   private static String overlap(String folder, Set<String> keys) {
     for (int start = 0; start < folder.length(); start = folder.indexOf('/', start) + 1) {

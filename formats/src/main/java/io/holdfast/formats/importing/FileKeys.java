@@ -18,9 +18,9 @@ import java.util.TreeMap;
  * The keys that importing a file produces.
  *
  * @param description the format that the file was recognized as
- * @param keys the keys, relative to the target folder; those of a profile start with {@code
- *     %profile}. Their revisions are 0, unless the file records the order in which they were
- *     written
+ * @param keys the keys, relative to the key prefix that they are imported under; those of a profile
+ *     start with {@code %profile}. Their revisions are 0, unless the file records the order in
+ *     which they were written
  */
 public record FileKeys(Message description, Kind kind, SortedMap<Octets, StoredValue> keys) {
   /**
@@ -46,7 +46,7 @@ public record FileKeys(Message description, Kind kind, SortedMap<Octets, StoredV
     PROPERTIES,
     /**
      * A configuration file that is stored whole under one key, because it has a profile condition,
-     * such as {@code prod & eu}, that no profile's folder can represent.
+     * such as {@code prod & eu}, that no profile's key prefix can represent.
      */
     CONDITIONAL
   }

@@ -22,7 +22,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Computes the keys that an import writes to one folder. Key names are relative to that folder. */
+/**
+ * Computes the keys that an import writes under one key prefix (a folder), such as {@code
+ * config/shop/}. Key names are relative to that prefix.
+ */
 final class FolderKeys {
   /**
    * Matches a character that suggests that a value is a whole file. The value of {@code
@@ -45,9 +48,9 @@ final class FolderKeys {
   private final Set<Octets> listRemainders;
 
   /**
-   * Computes the keys that a folder has after an import. {@code wanted} are the imported keys, and
-   * {@code present} the stored ones. {@code replace} says that the import deletes the stored keys
-   * that the file lacks.
+   * Computes the keys that exist under a key prefix after an import. {@code wanted} are the
+   * imported keys, and {@code present} the stored ones. {@code replace} says that the import
+   * deletes the stored keys that the file lacks.
    */
   FolderKeys(
       FileKeys file,
@@ -115,7 +118,7 @@ final class FolderKeys {
 
   /**
    * Returns an imported value with the content type and revision that it is to have. An unchanged
-   * key keeps its revision, so that importing a folder's own export changes nothing.
+   * key keeps its revision, so that exporting keys and importing them again changes nothing.
    */
   private StoredValue typed(Octets key, StoredValue value) {
     Optional<StoredValue> before = Optional.ofNullable(present.get(key));
@@ -139,7 +142,8 @@ final class FolderKeys {
     }
     kept = wasText ? kept : Optional.empty();
     boolean unchanged = before.map(StoredValue::value).equals(Optional.of(value));
-    // A changed value loses the literal type, because it may use ${...} references and escapes.
+    // The content type LITERAL stops applications from expanding a value. Keep it only for an
+    // unchanged value, because a new value may use ${...} references and escapes.
     kept = kept.filter(type -> unchanged || !type.equals(StoredValue.LITERAL));
     if (kept.equals(Optional.of(StoredValue.LITERAL))) {
       return kept;
@@ -181,8 +185,8 @@ final class FolderKeys {
   }
 
   /**
-   * For a file that is stored whole under one key, warns if other keys in the folder set the same
-   * properties, because those keys override the file's entries.
+   * For a file that is stored whole under one key, warns if other keys under the same prefix set
+   * the same properties, because those keys override the file's entries.
    */
   void checkDocument() {
     Set<String> entries = new HashSet<>();

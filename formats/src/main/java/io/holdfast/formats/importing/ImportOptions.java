@@ -171,8 +171,8 @@ public final class ImportOptions {
   }
 
   /**
-   * Sets the application's folder, such as {@code config/shop/}. The import's target folder must be
-   * that folder or inside it.
+   * Sets the application's key prefix, such as {@code config/shop/}. The prefix that the file is
+   * imported under must equal it or start with it.
    */
   public ImportOptions withLayer(String folder) {
     layer = Optional.ofNullable(folder);
@@ -183,18 +183,16 @@ public final class ImportOptions {
     return layer;
   }
 
-  /**
-   * Sets a key prefix under which applications have their folders, in addition to {@code config/}.
-   */
+  /** Sets a key prefix under which applications are stored, in addition to {@code config/}. */
   public ImportOptions withRoot(String prefix) {
     root = Optional.ofNullable(prefix);
     return this;
   }
 
   /**
-   * Returns the folders whose keys applications read as configuration (the layers): the one given
-   * to {@link #withLayer}, and those under the prefix given to {@link #withRoot} or under {@code
-   * config/}.
+   * Returns the key prefixes that applications read their configuration from (the layers): the one
+   * given to {@link #withLayer}, and those under the prefix given to {@link #withRoot} or under
+   * {@code config/}.
    */
   Layers layers() {
     return layer
@@ -261,8 +259,9 @@ public final class ImportOptions {
   }
 
   /**
-   * Sets whether profile-specific properties stay in the target folder as {@code %profile.name}
-   * keys, instead of going to each profile's own folder.
+   * Sets whether profile-specific properties are stored as {@code %profile.name} keys under the
+   * import's target prefix, instead of under each profile's own prefix, such as {@code
+   * config/shop,dev/}.
    */
   public ImportOptions withInlineProfiles(boolean value) {
     inlineProfiles = value;
@@ -276,7 +275,7 @@ public final class ImportOptions {
   /**
    * Sets whether stored keys that the file lacks are deleted.
    *
-   * @param folder whether to delete them in the file's own folder
+   * @param folder whether to delete them under the key prefix that the file is imported to
    * @param profiles whether to also delete them in the layers of the profiles that the file has
    *     sections for
    */

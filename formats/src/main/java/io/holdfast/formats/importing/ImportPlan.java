@@ -32,8 +32,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Computes the changes that importing a file makes. The caller reads the {@link #folders}, and
- * passes their keys to {@link #update}.
+ * Computes the changes that importing a file makes. The caller reads the stored keys under the
+ * prefixes that {@link #folders} returns, and passes them to {@link #update}.
  */
 public final class ImportPlan {
   private static final int OVERLAPS_MAX = 5;
@@ -51,15 +51,16 @@ public final class ImportPlan {
 
   /**
    * For a file that is stored whole under one key, the names of the properties and lists that it
-   * sets, by folder. Stored keys with these names would override the file, so the import deletes
-   * them.
+   * sets, by key prefix. Stored keys with these names would override the file, so the import
+   * deletes them.
    */
   private final Map<String, Set<String>> superseded = new TreeMap<>();
 
   /**
    * Reads the whole file.
    *
-   * @param folder the target folder, with its trailing slash; empty for the root
+   * @param folder the key prefix to import the file under, with its trailing slash; empty for the
+   *     root
    * @throws IllegalArgumentException if the file is invalid or ambiguous
    */
   public ImportPlan(byte[] content, String folder, ImportOptions options) {
@@ -125,9 +126,9 @@ public final class ImportPlan {
   }
 
   /**
-   * Returns the application folder, such as {@code config/shop/}, whose published schemas decide
-   * between Spring's and SmallRye's rules. It is empty if an option sets the dialect, or if the
-   * file has plain keys instead of properties.
+   * Returns the application's key prefix, such as {@code config/shop/}, whose published schemas
+   * decide between Spring's and SmallRye's rules. It is empty if an option sets the dialect, or if
+   * the file has plain keys instead of properties.
    */
   public Optional<String> schemaTarget() {
     boolean hasProperties =
@@ -171,7 +172,7 @@ public final class ImportPlan {
     return file;
   }
 
-  /** The folders that the import writes to, each with its slash. */
+  /** Returns the key prefixes that the import writes under, each with its trailing slash. */
   public List<String> folders() {
     return Stream.concat(wanted.keySet().stream(), superseded.keySet().stream())
         .distinct()
@@ -179,16 +180,16 @@ public final class ImportPlan {
   }
 
   /**
-   * Returns whether the import writes keys to a profile's folder, such as {@code config/shop,dev/},
-   * outside the target folder.
+   * Returns whether the import writes keys under a profile's prefix, such as {@code
+   * config/shop,dev/}, which is outside the prefix that the file is imported to.
    */
   public boolean usesLayers() {
     return !wanted.keySet().equals(Set.of(folder));
   }
 
   /**
-   * Keeps the file's profile-specific properties in the target folder as {@code %profile.name}
-   * keys, instead of writing to each profile's own folder.
+   * Stores the file's profile-specific properties as {@code %profile.name} keys under the import's
+   * target prefix, instead of under each profile's own prefix, such as {@code config/shop,dev/}.
    *
    * @return false if there are none, or if the whole file belongs to a profile
    */
@@ -206,13 +207,13 @@ public final class ImportPlan {
   }
 
   /**
-   * Prevents the import from moving values out of a folder that is encrypted at rest into a
-   * profile's folder that is not. Such values stay in the target folder as {@code %profile.name}
-   * keys.
+   * Prevents the import from bypassing encryption at rest. If the target prefix, such as {@code
+   * config/shop/}, is encrypted but a profile's prefix, such as {@code config/shop,dev/}, is not,
+   * the profile's values stay under the target prefix as {@code %profile.name} keys.
    *
    * @param encrypted tests whether a key's value is encrypted; empty if the user may not read the
    *     encryption rules
-   * @throws IllegalArgumentException if the whole file would go to an unencrypted profile folder
+   * @throws IllegalArgumentException if the whole file would go to a profile's unencrypted prefix
    */
   public void keepEncrypted(Optional<Predicate<Octets>> encrypted) {
     if (encrypted.isEmpty()) {
@@ -247,8 +248,9 @@ public final class ImportPlan {
   }
 
   /**
-   * Returns the folders that are known to be configuration layers. Any stored key in such a folder
-   * may set the same property as an imported key.
+   * Returns the key prefixes that applications are known to read their configuration from. Under
+   * such a prefix, a stored key may set the same property as an imported key with another name, as
+   * {@code a/b} and {@code a.b} do.
    */
   public Layers layers() {
     return options.layers();
@@ -258,8 +260,8 @@ public final class ImportPlan {
    * Returns the import's changes for a single transaction: each full key with its new value, or
    * with an empty {@code Optional} to delete it.
    *
-   * @throws IllegalArgumentException if two keys set the same property, and the right one wins only
-   *     if they are written in separate revisions
+   * @throws IllegalArgumentException if two keys set the same property, and the one that should win
+   *     must be written later than the other, which a single transaction cannot do
    */
   public SortedMap<Octets, Optional<StoredValue>> changes(SortedMap<Octets, StoredValue> stored) {
     KeyUpdate update = update(stored);
@@ -277,8 +279,8 @@ public final class ImportPlan {
   /**
    * Returns the writes that make the store give applications the properties in the file.
    *
-   * @param stored the keys in the folders, and if possible the rest of their {@link #layers}, by
-   *     full name
+   * @param stored the keys under the {@link #folders}, and if possible the rest of their {@link
+   *     #layers}, by full name
    */
   public KeyUpdate update(SortedMap<Octets, StoredValue> stored) {
     inPlace = wanted.size() > 1 && isStoredAsWritten(stored);
@@ -312,8 +314,8 @@ public final class ImportPlan {
       if (replace) {
         present.forEach(
             (name, held) -> {
-              // Keep the folder's empty marker key, which the web console creates and a file never
-              // has.
+              // Keep the empty key that is named like the prefix itself, such as config/shop/. The
+              // web console creates it to show a folder, and a configuration file never has it.
               if (!file.hasWholeLists() || name.length() + held.value().length() > 0) {
                 kept.remove(prefix.concat(name));
               }
@@ -368,9 +370,9 @@ public final class ImportPlan {
   }
 
   /**
-   * Returns whether the file holds application properties, in which case the target folder is
-   * treated as a configuration layer. A file with two keys for one property, such as {@code a.b}
-   * and {@code a/b}, is treated as plain data.
+   * Returns whether the file holds application properties, in which case the prefix that it is
+   * imported under is treated as a configuration layer. A file with two keys for one property, such
+   * as {@code a.b} and {@code a/b}, is treated as plain data.
    */
   private boolean givesProperties(Map<Octets, StoredValue> keys) {
     return options.document()
@@ -392,8 +394,9 @@ public final class ImportPlan {
   }
 
   /**
-   * Returns whether the target folder already has each key of a flat file with the same value,
-   * including the {@code %profile.name} keys. That is so when a folder's own export is imported.
+   * Returns whether the store already has each key of a file without nesting, with the same value,
+   * under the import's target prefix. That includes the {@code %profile.name} keys. It is the case
+   * when keys are exported and then imported to the same place.
    */
   private boolean isStoredAsWritten(SortedMap<Octets, StoredValue> stored) {
     Octets prefix = Octets.utf8(folder);

@@ -40,7 +40,8 @@ final class KeyFileReader {
   /**
    * Prepares to read one file.
    *
-   * @param folder where it is to be imported, with its slash; empty for the root
+   * @param folder the key prefix to import the file under, with its trailing slash; empty for the
+   *     root
    * @param known the dialect; empty to infer it from the file
    */
   KeyFileReader(ImportOptions options, String folder, Optional<Dialect> known, Warnings warnings) {
@@ -110,9 +111,9 @@ final class KeyFileReader {
     SpringChecks.check(syntax, text, sections, known, warnings);
     sections.forEach(section -> section.checkPlatform(warnings));
     String name = options.fileName();
-    // The file can keep its name as a key only if the name has no profile, unlike
-    // application-dev.yaml. The target folder determines the profile, and --profile may have chosen
-    // another one.
+    // Use the file's name as the key only if it names no profile. A stored application-dev.yaml
+    // would apply only under dev, but the key prefix should decide the profile, and --profile may
+    // have chosen another one.
     boolean fits =
         StoredDocument.of(name, Optional.empty())
             .filter(one -> one.syntax() == syntax && one.profile().isEmpty())

@@ -29,8 +29,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Assigns the keys of an imported file to folders. For example, a key of the profile {@code dev}
- * goes to {@code config/shop,dev/} instead of {@code config/shop/}.
+ * Decides under which key prefix (folder) each key of an imported file is stored. For example, a
+ * key of the profile {@code dev} goes under {@code config/shop,dev/} instead of {@code
+ * config/shop/}.
  */
 final class Placement {
   private static final Remedy LAYER = Option.LAYER.to("name the application's folder");
@@ -43,9 +44,10 @@ final class Placement {
   private final Map<String, SortedMap<Octets, StoredValue>> folders = new LinkedHashMap<>();
 
   /**
-   * Assigns each key of the file to the target folder or to a profile's folder.
+   * Assigns each key of the file to the key prefix {@code folder}, or to the prefix of one of its
+   * profiles.
    *
-   * @throws IllegalArgumentException if an option does not fit the folder
+   * @throws IllegalArgumentException if an option does not fit that prefix
    */
   Placement(FileKeys file, String folder, ImportOptions options, Warnings warnings) {
     Optional<ProfileLayers> layers = ProfileLayers.of(folder, options.layer());
@@ -94,7 +96,7 @@ final class Placement {
   }
 
   /**
-   * Returns the keys to write, by folder. The folder for the file's main content comes first,
+   * Returns the keys to write, by key prefix. The prefix for the file's main content comes first,
    * before those of its profile sections.
    */
   Map<String, SortedMap<Octets, StoredValue>> folders() {

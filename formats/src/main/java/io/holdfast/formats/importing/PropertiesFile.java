@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Converts a properties file to store keys. Dots in names are kept. A slash separates folders in an
- * export of keys ({@code mail/host}), but is part of the property name in an application's
- * configuration file ({@code paths./api}).
+ * Converts a properties file to store keys. Dots in names are kept. A slash separates the segments
+ * of a key in an export of keys ({@code mail/host}), but is part of the property name in an
+ * application's configuration file ({@code paths./api}).
  */
 final class PropertiesFile {
   private static final Pattern SEGMENT_WITH_SLASH = Pattern.compile("[^./]\\./");

@@ -105,7 +105,8 @@ final class SpringChecks {
             .filter(entry -> entry.value().toString().contains("#{"))
             .filter(entry -> !NULL.matcher(entry.value().toString()).matches())
             .toList();
-    // Use the same text for each entry, so that the warnings are merged into one line.
+    // If there are many entries, give them all the same warning text. Equal warnings are merged
+    // into one line.
     String all = "each of " + ShortList.of(found.stream().map(Entry::name).toList(), NAMES_MAX);
     for (Entry entry : found) {
       warnings.add(

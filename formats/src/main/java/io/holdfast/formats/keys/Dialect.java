@@ -49,7 +49,9 @@ public enum Dialect {
 
   /**
    * Normalizes a name like {@link #uniform}, but keeps visible non-ASCII characters, which Spring's
-   * binder ignores. Names with the same result share one value, so one may replace another.
+   * binder ignores. For example, {@code title.é} and {@code title.ü} stay different, because a
+   * placeholder can look up each of them. Two names with the same result are the same property, so
+   * the value of one may replace that of the other.
    */
   public String visible(String name) {
     return this == SPRING ? SpringNames.visible(name) : name;
@@ -114,9 +116,9 @@ public enum Dialect {
 
   /**
    * Returns the profiles that a YAML document's condition lists, such as {@code dev} and {@code
-   * test} for {@code on-profile: dev,test}. An import stores the document's properties in the
-   * folder of each. The result is empty for a condition that is not a simple list, such as {@code
-   * prod & eu}.
+   * test} for {@code on-profile: dev,test}. An import stores the document's properties under the
+   * key prefix of each of these profiles. The result is empty for a condition that is not a simple
+   * list, such as {@code prod & eu}.
    */
   public List<String> layersOf(Entry condition) {
     return this == SPRING

@@ -74,7 +74,7 @@ public final class DialectSigns {
 
   /**
    * Infers whether stored keys are for Spring Boot or SmallRye Config. The keys are relative to
-   * their layer's folder, such as {@code config/shop/}.
+   * their layer's key prefix, such as {@code config/shop/}.
    */
   public static Optional<Dialect> ofKeys(Stream<Map.Entry<Octets, StoredValue>> keys) {
     List<String> texts = new ArrayList<>();

@@ -48,7 +48,8 @@ public final class Literals {
   }
 
   /**
-   * Escapes a text for Spring, which removes the backslash only from a placeholder that is closed.
+   * Escapes a text for Spring by putting a backslash before each {@code ${...}}. A placeholder
+   * without a closing brace is left as it is, because Spring would keep the backslash there.
    */
   private static String escapeForSpring(String text) {
     if (!text.contains("${")) {

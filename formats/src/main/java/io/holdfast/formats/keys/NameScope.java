@@ -32,8 +32,9 @@ public final class NameScope {
   }
 
   /**
-   * Removes quotes and backslashes, and replaces slashes with dots. SmallRye Config gives a map the
-   * same key for {@code a} and {@code "a"}, and some specifications separate segments with slashes.
+   * Removes quotes and backslashes from a property name, and replaces slashes with dots, so that
+   * equivalent spellings are equal. SmallRye Config reads {@code map.a} and {@code map."a"} as the
+   * same entry, and some MicroProfile names have slashes, as in {@code Api/mp-rest/url}.
    */
   public static String segmented(String name) {
     return name.replace("\"", "").replace("\\", "").replace('/', '.');
@@ -81,8 +82,8 @@ public final class NameScope {
    */
   public boolean overlaps(String start) {
     if (start.contains("[") || start.contains("]")) {
-      // After a bracket, the prefix may end in the middle of a segment, so compare only the letters
-      // and digits.
+      // With a bracket, as in "level[com.", the final dot may be inside a map key instead of ending
+      // a segment. Segments cannot be compared then, so compare only the letters and digits.
       String own = SpringNames.letters(name);
       String other = SpringNames.letters(start);
       return own.startsWith(other) || other.startsWith(own);

@@ -7,26 +7,28 @@ import io.holdfast.formats.text.UnusableFileException;
 import java.util.Optional;
 
 /**
- * Maps a folder to its counterpart for a profile, such as {@code config/shop/} to {@code
- * config/shop,dev/}.
+ * Maps an application's key prefix (its folder) to the counterpart for a profile, such as {@code
+ * config/shop/} to {@code config/shop,dev/}.
  *
- * @param application the application's folder without its slash
- * @param rest the folder within it, with its slash; usually empty
+ * @param application the application's prefix without its trailing slash, such as {@code
+ *     config/shop}
+ * @param rest the rest of the prefix, such as {@code db/} in {@code config/shop/db/}; usually empty
  */
 public record ProfileLayers(String application, String rest) {
 
-  /** Adds a trailing slash to a folder name, unless it has one or is the root. */
+  /** Adds a trailing slash to a key prefix, unless it has one or is empty. */
   public static String asFolder(String name) {
     return name.isEmpty() || name.endsWith("/") ? name : name + "/";
   }
 
   /**
-   * Returns the mapping from a folder to the corresponding folders of its profiles.
+   * Returns the mapping from a key prefix to the corresponding prefixes of its profiles.
    *
-   * @param layer the application's base folder, such as {@code config/shop/}, if the user has named
+   * @param layer the application's key prefix, such as {@code config/shop/}, if the user has named
    *     it
-   * @return empty for the root, for a folder of a profile, and where it is {@link #isAmbiguous}
-   * @throws IllegalArgumentException if the folder is not within {@code layer}
+   * @return empty if the prefix is empty, already belongs to a profile, or is {@linkplain
+   *     #isAmbiguous ambiguous}
+   * @throws IllegalArgumentException if the prefix does not start with {@code layer}
    */
   public static Optional<ProfileLayers> of(String folder, Optional<String> layer) {
     String application = layer.map(ProfileLayers::asFolder).orElse(folder);
@@ -47,8 +49,9 @@ public record ProfileLayers(String application, String rest) {
   }
 
   /**
-   * Returns whether a folder is ambiguous: {@code config/a/b/} is either a folder of the
-   * application a, or the application b of a team.
+   * Returns whether it is unclear which application a key prefix belongs to. {@code config/a/b/}
+   * may hold some keys of the application {@code a}, or the application {@code b} of a team {@code
+   * a}.
    */
   public static boolean isAmbiguous(String folder) {
     return folder.startsWith(Layer.DEFAULT_ROOT)
@@ -58,7 +61,7 @@ public record ProfileLayers(String application, String rest) {
   }
 
   /**
-   * Returns the key prefix of all of the application's profile folders, such as {@code
+   * Returns the key prefix that all profiles of the application share, such as {@code
    * config/shop,}.
    */
   public String prefix() {

@@ -29,8 +29,9 @@ public final class ProfileNames {
   private ProfileNames() {}
 
   /**
-   * Returns whether a name or path starts with {@code %}, like a profile prefix. No application
-   * binds such a name as it is.
+   * Returns whether a property name or key starts with {@code %}, as {@code %prod.port} does.
+   * Applications never bind a property under such a name, only under the name without the profile
+   * prefix.
    */
   public static boolean isMarked(String name) {
     return name.startsWith("%");

@@ -6,21 +6,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The name of the property that a key stands for: what one would write in a properties file, with
- * slashes for dots.
+ * Converts between keys and property names. A key is the name that one would write in a properties
+ * file, with slashes for dots: {@code db/host} sets {@code db.host}.
  *
- * <p>Quotes and backslashes mean what they mean to MicroProfile runtimes: {@code
- * paths/"/api/v1"/limit} is {@code paths."/api/v1".limit}, a map's entry whose key has slashes.
- * Outside quotes, {@code \/} is a slash that stays one.
+ * <p>Quotes and backslashes work as in MicroProfile runtimes. A slash within quotes is kept: {@code
+ * paths/"/api/v1"/limit} sets {@code paths."/api/v1".limit}, a map entry whose key has slashes.
+ * Outside quotes, {@code \/} gives a slash instead of a dot.
  */
 public final class PropertyName {
   private PropertyName() {}
 
   /**
-   * Converts a key, relative to its layer's folder, to a property name: {@code db/host} gives
-   * {@code db.host}.
+   * Converts a key, without its layer's prefix (such as {@code config/shop/}), to a property name:
+   * {@code db/host} gives {@code db.host}.
    *
-   * @return empty for a key that ends with a slash: tools keep such keys as folders
+   * @return empty for a key that ends with a slash: tools create such keys only to show a folder
    */
   public static Optional<String> of(String path) {
     return isSimple(path, '/') ? Optional.of(path.replace('/', '.')) : read(path, false);
@@ -54,7 +54,7 @@ public final class PropertyName {
   }
 
   /**
-   * Converts a property name to a key relative to its layer's folder: {@code db.host} gives {@code
+   * Converts a property name to a key without its layer's prefix: {@code db.host} gives {@code
    * db/host} if {@code nested} is true.
    *
    * @param nested whether dots become slashes

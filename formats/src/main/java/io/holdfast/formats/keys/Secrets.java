@@ -211,7 +211,7 @@ public final class Secrets {
   /**
    * Whether the name of a key, or any of its values, shows that it holds a secret.
    *
-   * @param path the key, relative to its layer's folder
+   * @param path the key, without its layer's prefix, such as {@code config/shop/}
    */
   public static boolean isKey(String path, Stream<String> values) {
     List<String> all = values.toList();

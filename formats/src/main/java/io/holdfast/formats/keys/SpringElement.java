@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One element of a name, as Spring Boot's {@code ConfigurationPropertyName.adapt} reads it. The
- * store and the command line run without Spring, so they cannot use that class.
+ * One segment of a property name, such as {@code hosts} or {@code [0]} in {@code hosts[0]}, as
+ * Spring Boot's {@code ConfigurationPropertyName.adapt} reads it. The store and the command line
+ * run without Spring, so they cannot use that class.
  *
  * @param written the element as it is written in the name, with its brackets
- * @param uniform a form that is equal for elements that Spring does not distinguish; empty if
- *     Spring drops it. An index has brackets, and so has a map key that needs them
+ * @param uniform the normalized form, such as {@code maxsize} for both {@code max-size} and {@code
+ *     maxSize}; empty if Spring ignores the element. An index is in brackets. A bracketed map key
+ *     keeps its brackets if it has characters other than lowercase ASCII letters and digits
  */
 public record SpringElement(String written, String uniform) {
   /**

@@ -78,9 +78,9 @@ public final class FailoverPolicy<M> {
   private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /**
-   * How long a successful lease renewal shows that a member is alive, so that a timeout is blamed
-   * on load. It is slightly longer than the interval at which an application instance renews its
-   * lease.
+   * For how long after a successful lease renewal a member counts as alive. A request that times
+   * out during this period suggests that the member is busy, not that it has failed. The period is
+   * slightly longer than the interval at which an application instance renews its lease.
    */
   private static final long RENEWED_NANOS = TimeUnit.SECONDS.toNanos(6);
 
@@ -95,8 +95,9 @@ public final class FailoverPolicy<M> {
   private Map<M, MemberState<M>> members = Map.of();
 
   /**
-   * The members that this client is leaving, for example because they stopped responding. Its watch
-   * and lease streams on them move as soon as another member has served a request.
+   * The members that this client is leaving, for example because they stopped responding. The watch
+   * and lease streams that are still open on these members move as soon as another member has
+   * served a request.
    */
   private final Set<M> abandoned = new LinkedHashSet<>();
 
@@ -209,8 +210,9 @@ public final class FailoverPolicy<M> {
     if (event == MemberEvent.CONNECTED) {
       progressNanos = nowNanos;
       if (state.connection == MemberEvent.CONNECTING) {
-        // A slow handshake suggests that many clients are connecting, and will now send their first
-        // requests. Blame timeouts on load for as long as the handshake took, up to a limit.
+        // A slow handshake suggests that many clients are connecting at once, and their first
+        // requests will be slow too. Treat the member as busy rather than failed for as long as the
+        // handshake took, up to RECENT_NANOS.
         state.busyUntil(nowNanos + Math.min(RECENT_NANOS, nowNanos - state.connectionNanos));
       }
     }
@@ -316,16 +318,17 @@ public final class FailoverPolicy<M> {
       return isPatient() && state.isConnecting(nowNanos) && !usedUpRequest;
     }
     long hadNanos = Math.min(nowNanos - timeout.beganNanos(), nowNanos - state.connectionNanos);
-    // Wait for a busy member only briefly, so that another member still has time to renew the
-    // instance's lease.
+    // Wait for a busy member for at most RENEWED_NANOS after the attempt began or the member last
+    // renewed a lease, whichever is later. That leaves time to renew the application's lease at
+    // another member.
     boolean brief = Math.min(hadNanos, nowNanos - state.renewedNanos) < RENEWED_NANOS;
     return (brief && state.busyEndNanos - nowNanos > 0) || hadNanos < timeout.allowedNanos() / 2;
   }
 
   /**
-   * Returns whether the client may wait for a busy member instead of failing over, which would cost
-   * another member a TLS handshake. That requires sticky balancing, and no lease that a delay could
-   * expire.
+   * Returns whether the client may wait for a busy member instead of failing over. Waiting saves
+   * another member the cost of a TLS handshake. It is allowed only with {@link Balancing#STICKY}
+   * balancing, and only while the client holds no lease that a late renewal would lose.
    */
   public synchronized boolean mayWait() {
     return balancing == Balancing.STICKY && expiringLeases == 0;
@@ -518,8 +521,9 @@ public final class FailoverPolicy<M> {
   }
 
   /**
-   * Returns whether a member that has stopped responding must be probed again. It is avoided only
-   * for a limited time, so without another timeout, requests would soon return to it.
+   * Returns whether health checks must continue for a member that has stopped responding. The
+   * client avoids such a member only for a limited time, and each check that times out extends that
+   * time. Without the checks, requests would soon go to the unresponsive member again.
    */
   public synchronized boolean needsRecheck(M member, long nowNanos) {
     MemberState<M> state = members.get(member);
@@ -556,8 +560,8 @@ public final class FailoverPolicy<M> {
     boolean undecided = false;
     for (MemberState<M> state : members.values()) {
       if (state.isConnecting(nowNanos)) {
-        // A connection attempt that has lasted this long is in its handshake, or it would have
-        // timed out. The host has thus accepted the connection, which counts as progress.
+        // The TCP connect timeout has long passed, so the host must have accepted the connection
+        // and the handshake is still running. That counts as progress.
         if (nowNanos - state.connectionNanos > 2 * timeouts.connectNanos()) {
           progressNanos = nowNanos;
         }

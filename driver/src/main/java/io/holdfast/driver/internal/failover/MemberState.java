@@ -13,8 +13,8 @@ final class MemberState<M> {
   final M member;
 
   /**
-   * An exponentially distributed random number, drawn once per member. Sorting by it, divided by
-   * the weight, gives each client its own order of the members.
+   * An exponentially distributed random number, drawn once per member. Members are sorted by {@code
+   * draw / weight}, so that each client prefers them in its own random order.
    */
   private final double draw;
 

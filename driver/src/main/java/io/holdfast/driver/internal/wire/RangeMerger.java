@@ -126,9 +126,9 @@ public final class RangeMerger {
   }
 
   /**
-   * Records that all events of all ranges have arrived, up to a revision. It is capped at the
-   * newest revision with a received event, because a member of an earlier release can report
-   * progress too early while it installs a snapshot.
+   * Records that all events of all ranges have arrived, up to a revision. The revision is capped at
+   * that of the newest event received, because a member that runs an earlier Holdfast release can
+   * report progress too early while it installs a snapshot.
    */
   public void allProgressed(long revision) {
     for (int range = 0; range < parts.size(); range++) {
@@ -157,8 +157,8 @@ public final class RangeMerger {
   }
 
   /**
-   * Records the results of the reads that {@link #probes} returned for a revision. They stay valid
-   * while more events arrive.
+   * Records the results of the range reads from {@link #probes}, which check whether a watch still
+   * has events to deliver up to {@code revision}. The results stay valid while more events arrive.
    */
   public void probed(long revision, Map<KeyRange, Page> results) {
     probedRevision = revision;
@@ -170,8 +170,9 @@ public final class RangeMerger {
    * events.
    */
   public Optional<Changes> take() {
-    // Use the results of the probes() reads only if no range is missing an event. A read shows the
-    // state at its own revision, and cannot prove that an earlier revision is complete.
+    // The range reads from probes() check whether the watches have delivered all events up to
+    // probedRevision. Advance only if that is true for every range: the reads say nothing about
+    // earlier revisions, so there is no partial progress.
     if (!probed.isEmpty() && parts.stream().allMatch(this::isConfirmed)) {
       probed = Map.of();
       allProgressed(probedRevision);

@@ -27,8 +27,9 @@ public final class Contenders {
   }
 
   /**
-   * Returns whether a key contends for a lock. Keys in subfolders do not, because other kinds of
-   * locks keep their queues there.
+   * Returns whether a key belongs to a holder or waiter of the lock with this prefix. Keys with a
+   * further slash, such as {@code NAME/read/LEASE}, do not: other kinds of locks keep their queues
+   * there.
    */
   public static boolean isOfLock(String prefix, KeyValue found) {
     return !isData(found) && !isNested(prefix, found);

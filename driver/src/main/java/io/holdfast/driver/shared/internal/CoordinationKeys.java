@@ -25,14 +25,16 @@ public record CoordinationKeys(String root, String application) {
   public static final String LOCKS = "locks/";
 
   /**
-   * The folder of an application's elections. A key directly in it is named after a candidate's
-   * lease, and holds the name of that candidate's application instance.
+   * The key segment for an application's elections. Besides the elections, it has a key {@code
+   * elections/LEASE} for each candidate, which holds the name of the candidate's application
+   * instance.
    */
   public static final String ELECTIONS = "elections/";
 
   /**
-   * Marks the value of an exclusive lock's key. Without it, a lock named {@code a/read} would look
-   * like a read lock.
+   * A field in the value of an exclusive lock's key. The key alone is ambiguous: {@code
+   * a/read/LEASE} may belong to an exclusive lock named {@code a/read}, or to a reader of the
+   * read-write lock {@code a}.
    */
   public static final String EXCLUSIVE = "kind=exclusive";
 
@@ -48,7 +50,7 @@ public record CoordinationKeys(String root, String application) {
   }
 
   /**
-   * Returns the {@code elections/} folder that contains an election of an application; an empty
+   * Returns the start of an election's name, up to and including {@code elections/}; an empty
    * string if the election is not under {@code holdfast/coordination/}.
    */
   public static String electionsOf(String election) {

@@ -1,8 +1,8 @@
 package io.holdfast.driver.shared.internal;
 
 /**
- * A marker for leader listeners that also accept a key without a lease as the leader while the
- * election has no candidate. Scripts put such keys, and read them with {@code elect --listen}, as
- * with etcdctl.
+ * Marks a leader listener that also accepts a manually written leader. While an election has no
+ * candidate, a key without a lease under its name counts as the leader. As with etcdctl, a script
+ * can put such a key and read it with {@code elect --listen}.
  */
 public interface ManualLeaderListener {}

@@ -10,9 +10,10 @@ import io.holdfast.driver.WatchResync;
 import java.util.Optional;
 
 /**
- * A watch that is reopened after the store rejects it, which its listener sees as a disconnection.
- * Events in between are lost, so it suits listeners that start with a listing; each new listing is
- * reported as an initial one.
+ * A watch that is reopened if the store rejects it. The listener sees the rejection as a
+ * disconnection, and misses the events until the watch is reopened. It therefore suits only
+ * listeners that start by reading all keys of the range. They receive all keys again after each
+ * reopening, as if the watch were new.
  */
 public final class RetryingWatch implements Watch {
   private final Connection connection;
@@ -86,8 +87,9 @@ public final class RetryingWatch implements Watch {
       last = current;
     }
     last.close();
-    // While waiting to retry, no watch is open. Open one, which closes at once, so that the
-    // listener gets onClosed on a callback thread.
+    // If this was closed during the pause before a retry, there is no open watch to call the
+    // listener's onClosed. resume() then opens one and closes it at once, so that onClosed is
+    // called on a callback thread.
     resume();
   }
 

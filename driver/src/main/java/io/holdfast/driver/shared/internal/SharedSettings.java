@@ -17,7 +17,8 @@ import java.util.Properties;
  * @param profiles the profile whose instances share locks and elections, or several if that is
  *     ambiguous
  * @param test whether the store was started for a test
- * @param readOnly whether libraries must not write on their own
+ * @param readOnly whether Holdfast's integrations must not write to the store by themselves, for
+ *     example to register the instance for service discovery
  * @param instance the name of this instance; empty for the default
  */
 public record SharedSettings(

@@ -69,9 +69,9 @@ public interface StartCalls {
   /**
    * Reports a successful start, so that the store can update the values that it falls back to.
    *
-   * @param allValues whether the application started with exactly the values that the store had at
-   *     {@code revision}; false if it started with a rollout's changes, which that revision
-   *     contains, but other values have changed too
+   * @param allValues true if the application started with exactly the values that the store had at
+   *     {@code revision}. False if it started with a rollout's changes and only those are known to
+   *     match that revision, because other values have changed since the start
    */
   void confirm(Attempt attempt, long revision, boolean allValues);
 
