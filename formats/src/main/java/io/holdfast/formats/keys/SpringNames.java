@@ -152,7 +152,10 @@ public final class SpringNames {
     return Optional.empty();
   }
 
-  /** Appends a member to a name, with a dot unless the member is in brackets. */
+  /**
+   * Returns the name of a nested property: {@code a} and {@code b} give {@code a.b}, while
+   * {@code a} and {@code [0]} give {@code a[0]}.
+   */
   public static String child(String parent, String member) {
     return parent.isEmpty() || member.isEmpty() || member.startsWith("[")
         ? parent + member

@@ -13,11 +13,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Merges property sources into one that Spring Boot binds like all of them.
+ * Merges several property sources into one, from which Spring Boot binds the same values as from
+ * the separate sources.
  *
- * <p>A source that gives a list as one value, or gives its element 0, supplies the whole list.
- * Other indexes merge, as they may be the keys of a map: {@code pages[404]}. A lower-priority
- * spelling may be a map key too, so it stays, with the higher-priority value.
+ * <p>A source replaces a whole list if it sets the list as one value, or sets its element 0. Other
+ * indexes are merged one by one, because they may be the keys of a map, as in {@code pages[404]}.
+ *
+ * <p>If a higher-priority source sets {@code max-size} and a lower-priority one {@code maxSize},
+ * both names stay, with the higher-priority value. The second is not removed because it may be a
+ * map key, whose spelling matters.
  *
  * <p>Names that differ in visible non-ASCII characters, such as {@code title.é} and {@code
  * title.ü}, keep their own values. Either one overrides a lower-priority {@code title}, because the

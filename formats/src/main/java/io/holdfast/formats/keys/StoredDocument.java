@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
 /**
  * A stored value that is a whole configuration file, whose entries become properties.
  *
- * @param prefix the prefix of its entries' names: the key's folder if the key has a file extension,
- *     or the key itself if only its content type identifies the format
+ * @param prefix the text that is put before its entries' names. If the key has a file extension, it
+ *     comes from the key's folder: {@code db/pool.yaml} gives {@code db.}. If only the content type
+ *     identifies the format, it comes from the whole key
  * @param profile the profile in its name, as in {@code application-prod.yaml}
  */
 public record StoredDocument(Syntax syntax, String prefix, Optional<String> profile) {

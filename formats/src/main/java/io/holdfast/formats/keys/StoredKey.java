@@ -42,7 +42,8 @@ public final class StoredKey {
   /**
    * The active profiles, highest priority first.
    *
-   * @param documents the profiles that select documents and their sections
+   * @param documents the profiles that select stored files, such as {@code application-prod.yaml},
+   *     and the YAML documents in a file
    * @param names the profiles that select names such as {@code %prod.greeting}
    */
   public record Profiles(List<String> documents, List<String> names) {
@@ -136,8 +137,9 @@ public final class StoredKey {
   }
 
   /**
-   * Returns the entries of the file that this key holds, from all its sections and including their
-   * alternative names, each under its full property name. An invalid file has none.
+   * Returns the entries of the file that this key holds, from all its YAML documents, each under
+   * its full property name. An entry that earlier releases named differently is returned under that
+   * name too. An invalid file has no entries.
    */
   public Stream<Entry> entries() {
     return validSections().stream()
@@ -284,9 +286,9 @@ public final class StoredKey {
     }
 
     /**
-     * Adds a property value, with the prefixes of active profiles removed from its name. Otherwise
-     * the runtime would prefer {@code %prod.name} of a low-priority layer to {@code name} of a
-     * high-priority one, because both come from one source.
+     * Adds a property value, with the prefixes of active profiles removed from its name. The
+     * framework sees all layers as one config source, in which {@code %prod.name} always overrides
+     * {@code name}. With the prefix, a low-priority layer could thus override a high-priority one.
      */
     void add(Rank rank, String written, StoredProperty property) {
       String name = spring ? SpringNames.unquoted(written) : written;

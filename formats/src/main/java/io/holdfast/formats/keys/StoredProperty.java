@@ -100,7 +100,7 @@ public final class StoredProperty {
     return value;
   }
 
-  /** The value as it was written. */
+  /** Returns the value without the escapes that {@link #value} has if the property is literal. */
   public String text() {
     return literal.orElse(value);
   }

@@ -20,7 +20,7 @@ final class StoredText {
    * Decodes a value, without the byte order mark and the final line break that {@code put key <
    * file} copies from a file.
    *
-   * @return empty if it is neither UTF-8 nor UTF-16 with its mark
+   * @return empty if the bytes are neither UTF-8 nor UTF-16 with a byte order mark
    */
   static Optional<String> value(Octets bytes) {
     Optional<String> utf8 = bytes.text();

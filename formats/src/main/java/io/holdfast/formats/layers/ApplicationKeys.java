@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
  * Where an application's keys are: under {@code config/shop/}, under the layers of its profiles,
  * such as {@code config/shop,prod/}, and in the shared layers.
  *
- * <p>The root and the name identify the application. The other components are what the store or an
- * instance's settings add, and take no part in {@link #equals}.
+ * <p>Only {@code root} and {@code application} identify the application. {@link #equals} ignores
+ * {@code uses} and {@code used}, which come from the store or from an instance's settings.
  *
  * @param root the key prefix of all layers, such as {@code config/}
  * @param uses the names of the shared layers that it reads, such as {@code db} for {@code

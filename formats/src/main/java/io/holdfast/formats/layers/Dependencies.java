@@ -26,9 +26,9 @@ public final class Dependencies {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)(?=(\\$)?)");
 
   /**
-   * Matches the name in a {@code ${...}} reference if it is certain to be looked up as written. It
-   * must have no nested expression, and no comma or backslash, which joining list elements would
-   * escape.
+   * Matches the name in a {@code ${...}} reference if it is certain to be looked up as written. The
+   * name must have no nested expression. It must also have no comma or backslash, because those are
+   * escaped when the elements of a list are joined into one value.
    */
   private static final Pattern LITERAL = Pattern.compile("[^:}$,\\\\\\p{Cntrl}]*+[:}]");
 

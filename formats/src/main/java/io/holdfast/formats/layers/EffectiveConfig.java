@@ -231,7 +231,10 @@ public final class EffectiveConfig {
     return INDEX.matcher(name).region(list.length(), name.length()).matches();
   }
 
-  /** The keys that the application would reject as a whole, each with the reason. */
+  /**
+   * Returns the keys that the application cannot read, such as one that holds invalid YAML, each
+   * with the reason.
+   */
   public SortedMap<Octets, String> unreadable() {
     return unreadable;
   }

@@ -25,10 +25,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Computes the writes that make the stored keys give an application the same properties as a set of
- * wanted keys (the source), under any profiles. A key outside the layers is simply written if it
- * differs. Pass all stored keys of each layer that the source touches. The source's revisions serve
- * only to order its keys.
+ * Computes the writes that turn the stored keys into a set of wanted keys (the source). Afterwards
+ * an application gets the same properties from the store as it would from the source, under any
+ * profiles. A key outside the layers is simply written if it differs.
+ *
+ * <p>Pass all stored keys of each layer that the source touches. The revisions in the source only
+ * say which of its keys count as newer.
  *
  * <p>If two keys set one property, the newer key wins, so an unchanged key may have to be rewritten
  * to stay newer. Within one revision the key's name decides, so some updates need several
@@ -83,8 +85,8 @@ public final class KeyUpdate {
   }
 
   /**
-   * Returns the update that rewrites some keys of one layer, named relative to it, without changing
-   * any property.
+   * Returns the update that writes {@code keys} again with their current values, in an order that
+   * changes no property. All keys are in one layer, and are given without its prefix.
    */
   public static KeyUpdate rewriting(Map<Octets, StoredValue> stored, Set<Octets> keys) {
     return new KeyUpdate(stored, stored, Layers.ONE, Map.of(), keys);
@@ -110,9 +112,9 @@ public final class KeyUpdate {
   }
 
   /**
-   * Returns a warning if writing keys to a folder that is not known to be a configuration layer
-   * would change which of two keys for one property, such as {@code a.b} and {@code a/b}, is newer.
-   * An application that reads the folder would then get the wrong value.
+   * Returns a warning if a write would give a property the wrong value, should the folder turn out
+   * to be a configuration layer. If two keys set one property, such as {@code a.b} and {@code a/b},
+   * the newer one wins. That order is preserved only in folders that are known to be layers.
    */
   public static Optional<String> warningIfLayer(
       Map<Octets, StoredValue> stored,

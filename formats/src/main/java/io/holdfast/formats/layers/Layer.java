@@ -32,7 +32,10 @@ public record Layer(String root, String application, Optional<String> profile) {
     return folder.contains("," + profile + "/");
   }
 
-  /** The layer of a key or folder under {@code config/}, which may follow a tenant's prefix. */
+  /**
+   * Returns the layer of a key or folder under {@code config/}. A tenant's prefix may come first,
+   * as in {@code team/config/shop/port}.
+   */
   public static Optional<Layer> of(String key) {
     int start = ("/" + key).indexOf("/" + DEFAULT_ROOT);
     return start < 0 ? Optional.empty() : of(key, key.substring(0, start) + DEFAULT_ROOT);

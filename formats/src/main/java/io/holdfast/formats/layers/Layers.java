@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /** Determines which layer a full key belongs to. Keys outside any layer are plain data. */
 @FunctionalInterface
 public interface Layers {
-  /** The layers under {@code config/}, which may follow a tenant's prefix. */
+  /** The layers under {@code config/}, also after a tenant's prefix, as in {@code team/config/}. */
   Layers DEFAULT = key -> Layer.of(key).map(Layer::prefix);
 
   Layers NONE = key -> Optional.empty();

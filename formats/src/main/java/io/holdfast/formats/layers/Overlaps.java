@@ -22,8 +22,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Finds the properties of one layer that depend on which key was modified last, under any profiles.
- * Keys are named within the layer. Without a dialect, the results hold for both dialects.
+ * Finds the properties of one layer whose value depends on which key was modified last, under any
+ * profiles. Keys are given without the layer's prefix. The results of methods that take no dialect
+ * hold for both Spring's and SmallRye's rules.
  */
 public final class Overlaps {
   private static final long ENTRY_BYTES = 400;
@@ -45,7 +46,8 @@ public final class Overlaps {
   /**
    * Keys that set the same property with equal precedence, even if their values are equal.
    *
-   * @param inDocuments false for plain keys, which are spellings of one name
+   * @param inDocuments true if the keys hold whole files that set the property; false if they are
+   *     spellings of its name, such as {@code a.b} and {@code a/b}
    * @param keys the keys, highest priority first
    */
   public record Rivals(String property, boolean inDocuments, List<Octets> keys) {}
@@ -188,8 +190,9 @@ public final class Overlaps {
     StoredKey stored = new StoredKey(key, 0, value, true, dialect);
     for (StoredClaim claim : stored.read().claims()) {
       if (!claim.rank().inDocument()) {
-        // For Spring, a key such as %dev.name is hidden from the list of property names here.
-        // Unlike the hidden text of a stored file, it still counts as an ordinary value.
+        // A value that is missing from the list of property names counts as conditional, as the
+        // whole text of a stored file does. The exception is a plain key such as %dev.name for
+        // Spring: it is missing from that list too, but counts as an ordinary value.
         boolean plain =
             claim.property().isListed()
                 || (dialect == Dialect.SPRING && stored.document().isEmpty());
@@ -269,8 +272,8 @@ public final class Overlaps {
         if (!(decides && share.sameAs(weaker.getValue()))) {
           found.add(new Overlap(property, key, weaker.getKey()));
         } else if (index > 0) {
-          // Both keys set the same value, so either may win. The older one only has to stay older
-          // than the key that precedes both in the list.
+          // This key and the older one set the same value, so their order does not matter. The
+          // older one only has to stay older than the key at index - 1, which is newer than both.
           found.add(new Overlap(property, shares.get(index - 1).getKey(), weaker.getKey()));
         }
       }

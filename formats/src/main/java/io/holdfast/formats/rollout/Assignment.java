@@ -12,12 +12,14 @@ import java.util.regex.Pattern;
  * holdfast/rollouts/chosen/APPLICATION/INSTANCE/RUN = DRAFT CHECK NAME SPREAD INSTANCE_NAME
  * </pre>
  *
- * @param instance the random ID in the instance's report
+ * @param instance the instance's random ID, as in its status report
  * @param run the ID of one attempt to roll the draft out
- * @param draft the ID by which the changes are read
- * @param check each new number asks the instance to run its readiness checks, and to report it
+ * @param draft the ID of the draft whose changes the instance applies
+ * @param check the number of the latest readiness check. When it changes, the instance runs its
+ *     readiness checks and reports the result with this number
  * @param name the rollout's name, for messages
- * @param spreadMillis the time over which the instances are to spread their reports of success
+ * @param spreadMillis the time window over which the instances spread their reports of success, so
+ *     that they do not all write to the store at once
  * @param instanceName the instance's name from its report, for use once the report is gone; may be
  *     empty
  */

@@ -23,16 +23,21 @@ import java.util.Set;
  * The content of an application's local cache.
  *
  * <p>The file begins with {@code holdfast-config}, a byte for the format's version and one for
- * whether the rest is encrypted. The rest is checksummed or encrypted by {@link
- * SavedValuesEnvelope}. It holds the application's layers, the time and revision of the values, and
- * each property with its visibility. The keys follow in a section with a version of its own.
- * Earlier releases stop reading before it, so an application that is rolled back keeps its cache. A
- * last section, which they also skip, has the order of the entries of documents.
+ * whether the rest is encrypted. The rest is checksummed or encrypted by
+ * {@link SavedValuesEnvelope}, and has three sections. The first holds the application's layers,
+ * the time and revision of the values, and each property with its visibility. The second holds the
+ * store's keys, and has its own version. The third holds the order of the entries in stored files
+ * such as {@code application.yaml}.
+ *
+ * <p>Earlier releases read only the first section, so an application that is rolled back to one of
+ * them can still use its cache.
  *
  * @param layers the application's layers, highest precedence first, with {@code " > "} between them
  * @param clusterId 0 if it is unknown, as in the file of an earlier release
  * @param keys the keys of the layers, including overridden ones and those with content types
- * @param retained the layers whose keys come from a store that was replaced
+ * @param retained the prefixes of the layers whose keys the store has lost, as after a restore, but
+ *     that the application still uses. It also has the keys in those layers that the store has
+ *     again
  */
 public record SavedFile(
     String layers,
@@ -42,7 +47,10 @@ public record SavedFile(
     long clusterId,
     List<Key> keys,
     Set<String> retained) {
-  /** The name of a key in the global shared layer. Its value is the store's name. */
+  /**
+   * The key in the global shared layer that holds the store's name, such as {@code production}. An
+   * application that sets {@code holdfast.config.store-name} ignores a store without that name.
+   */
   public static final String STORE_NAME = "holdfast-store-name";
 
   private static final byte[] MARK = "holdfast-config".getBytes(StandardCharsets.US_ASCII);

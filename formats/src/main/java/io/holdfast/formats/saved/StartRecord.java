@@ -110,8 +110,9 @@ public record StartRecord(
     StartRecord asked = ownRound == 0 && !good.isEmpty() ? others.ask() : others;
     long upTo = ownRound == 0 ? asked.round : ownRound;
     List<Attempt> silent = asked.select(attempt -> attempt.askedIn > 0 && attempt.askedIn <= upTo);
-    // Sort the unresponsive starts so that the most recently asked come first. The older ones are
-    // left to cause the fallback of the instances that asked earlier.
+    // Put the unresponsive starts that were asked most recently first, so that a fallback of this
+    // instance removes those. Other instances may be waiting for the ones that were asked earlier,
+    // and need them in the record to fall back too.
     silent.sort(Comparator.comparingLong(Attempt::askedIn).reversed());
     List<Attempt> failures = reasonToFallBack(silent, fingerprint);
     if (failures.isEmpty() || proven.contains(current.contentHash())) {
@@ -121,8 +122,9 @@ public record StartRecord(
     if (!waited) {
       return new Decision(Verdict.WAIT, asked, upTo);
     }
-    // Remove the failed starts that cause this fallback from the record. If there is only one, also
-    // remove those with other values, so that the next start does not fall back too.
+    // Remove the failed starts that cause this fallback, so that the next start tries the current
+    // values again. If the cause is a single failure with the current values, also remove the
+    // unresponsive starts with other values, which could cause another fallback.
     List<Attempt> left = asked.select(attempt -> !failures.contains(attempt));
     if (failures.size() == 1) {
       left.removeIf(

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What one version of an application reads under one set of profiles.
+ * Describes the properties that one version of an application reads under one set of profiles.
  *
  * @param version empty if the application has none
  * @param profiles the active profiles, highest priority first
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param runtimeProfiles the profiles that select names such as {@code %prod.greeting}; they differ
  *     from {@code profiles} only if the application configures separate profiles for the store
  * @param unchecked the checks that cannot be made, each with its reason
- * @param dialect whose rules apply to names, values and references
+ * @param dialect whether Spring's or SmallRye's rules apply to names, values and references
  * @param rules which MicroProfile Config implementation converts the values
  * @param defined the names in the application's files that are not in {@code provided}; they are
  *     not misspellings, but need not have a value under these profiles

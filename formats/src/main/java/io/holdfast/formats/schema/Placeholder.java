@@ -10,7 +10,8 @@ import java.util.Optional;
  * nested placeholders.
  *
  * @param end the position after its closing brace
- * @param escaped whether a backslash before {@code start} makes its opening plain text
+ * @param escaped whether a backslash precedes it, so that its opening dollar sign and brace are
+ *     plain text
  */
 public record Placeholder(
     int start, int end, boolean escaped, String name, Optional<String> fallback) {

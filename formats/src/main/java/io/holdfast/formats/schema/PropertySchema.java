@@ -14,9 +14,10 @@ import java.util.Set;
  * @param type the type of the value, or of each element of a list
  * @param javaType for display, such as {@code List<Duration>}
  * @param defaultValue the value that applies without the store, unexpanded; never that of a secret
- * @param group the start of {@code name} up to an optional group, a map entry or a list element,
- *     such as {@code servers.*}. {@link Trait#REQUIRED} then holds only where a declared property
- *     of that group is set
+ * @param group the start of {@code name} that identifies the optional group, map entry or list
+ *     element that contains the property, such as {@code servers.*} for {@code servers.*.host}.
+ *     {@link Trait#REQUIRED} then applies to {@code servers.a.host} only if some declared property
+ *     under {@code servers.a} is set
  * @param values the constants of an enum
  */
 public record PropertySchema(
@@ -53,8 +54,8 @@ public record PropertySchema(
      */
     MAY_BE_BLANK("mayBeBlank"),
     /**
-     * The property is read as by {@code Config.getValue}, which on Helidon and Payara differs from
-     * injection.
+     * The property is looked up, as by {@code Config.getValue}, instead of being injected. Helidon
+     * and Payara convert the two differently: Payara, for example, trims only injected values.
      */
     LOOKUP("lookup"),
     /**

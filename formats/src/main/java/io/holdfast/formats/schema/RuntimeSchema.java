@@ -25,11 +25,14 @@ import java.util.stream.Collectors;
  * "quarkus.log": "{category{*{level=category-log-level~ min-level=fixed}} filter=string[]?}"
  * </pre>
  *
- * A type is followed by its constants, {@code []} for a list, {@code ?} if it may be empty, {@code
- * ~} if it needs no restart, {@code #} with the number that its aliases share, {@code !} if it is
- * advisory, and {@code %} for {@link Trait#NO_PLUS_HEX}. Text that cannot be read declares nothing.
+ * Each name is followed by {@code =} and its type, which is {@code fixed} for a build-time setting.
+ * After the type come an enum's constants in parentheses, {@code []} for a list, {@code ?} if the
+ * value may be empty, {@code ~} if a change needs no restart, {@code #} with a number that all
+ * names of one setting share, {@code !} for {@link Trait#ADVISORY}, and {@code %} for
+ * {@link Trait#NO_PLUS_HEX}. Malformed text is ignored.
  *
- * @param sections the tree below the first two segments of a name
+ * @param sections maps the first two segments of a name, such as {@code quarkus.log}, to the tree
+ *     of the settings under them
  */
 public record RuntimeSchema(SortedMap<String, String> sections) {
   public static final RuntimeSchema NONE = new RuntimeSchema(new TreeMap<>());

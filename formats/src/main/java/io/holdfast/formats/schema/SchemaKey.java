@@ -55,7 +55,10 @@ public record SchemaKey(String target, Kind kind, String id) {
      * off}.
      */
     MODE,
-    /** {@code spring} or {@code smallrye}, for an application that publishes no dialect. */
+    /**
+     * Whose rules the application reads its keys by: {@code spring} or {@code smallrye}. It is used
+     * only if no schema or running instance of the application states that.
+     */
     DIALECT,
     /**
      * An empty key that marks the property in its name, and all properties under that one, as

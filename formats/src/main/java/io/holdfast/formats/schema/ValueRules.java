@@ -32,9 +32,9 @@ public enum ValueRules {
   }
 
   /**
-   * Returns the prefix, such as {@code helidon:}, that the JSON schema puts before type names and
-   * the {@code provided} field. An older server then skips them, instead of checking them by
-   * SmallRye's rules.
+   * Returns the prefix, such as {@code helidon:}, that is put before type names and before the name
+   * of the {@code provided} field when a schema is written as JSON. An older server does not know
+   * the prefixed names and skips them, instead of checking values by SmallRye's rules.
    */
   String prefix() {
     return isSmallRye() ? "" : this + ":";

@@ -59,7 +59,7 @@ public enum ValueType {
   DATA_SIZE,
   /** An initial delay: like {@link #INTERVAL}, but it need not be positive. */
   DELAY,
-  /** An object or a map, which has members instead of a value. */
+  /** An object or a map, which has nested properties instead of a value. */
   GROUP,
   /** A type that only the application can convert, so the store does not check it. */
   UNCHECKED;

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 /**
  * An error or a note about a file.
  *
- * @param text the text, which names no flag and quotes no value
+ * @param text the text. It never quotes a value, and leaves command-line flags to the remedies
  * @param remedies alternative ways to solve the problem
  */
 public record Message(String text, List<Remedy> remedies) {

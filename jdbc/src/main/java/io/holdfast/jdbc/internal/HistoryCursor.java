@@ -19,8 +19,9 @@ import org.h2.value.ValueNull;
 /**
  * Reads the history of one key, newest revision first.
  *
- * <p>While the key exists, each read yields the revision before which to read next. Where it does
- * not exist, every revision must be read to find an earlier version, so those reads are batched.
+ * <p>A read that finds the key also gives its mod revision, so the next read jumps to the revision
+ * before that. A read that does not find the key gives no such hint. Every earlier revision must
+ * then be tried until the key is found, so those reads are sent in batches.
  */
 final class HistoryCursor extends ForwardCursor {
   private static final int READ_AT_ONCE = 128;
@@ -38,8 +39,8 @@ final class HistoryCursor extends ForwardCursor {
   /**
    * Reads the history of {@code key}, newest first.
    *
-   * @param newest where to begin, if not at the present
-   * @param oldest where to stop, if not at the beginning
+   * @param newest the revision to begin at; empty for the current one
+   * @param oldest the revision to stop at; empty for the first one
    */
   HistoryCursor(Execution execution, Bytes key, Optional<Long> newest, Optional<Long> oldest) {
     this.execution = execution;

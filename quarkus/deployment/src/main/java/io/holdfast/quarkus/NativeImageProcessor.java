@@ -172,7 +172,7 @@ final class NativeImageProcessor {
       if (RUNTIME_CLASSES.contains(name) || hasRuntimeState(type)) {
         initialized.produce(new RuntimeInitializedClassBuildItem(name));
       }
-      // Protobuf finds accessors by name.
+      // Register protobuf messages and enums for reflection: protobuf finds their methods by name.
       if (MESSAGE_TYPES.contains(String.valueOf(type.superName()))
           || (type.isEnum() && name.startsWith(SHADED + "api."))) {
         reflective.produce(ReflectiveClassBuildItem.builder(name).methods().build());

@@ -94,9 +94,10 @@ final class CertificateChecks {
   }
 
   /**
-   * Reports if this member's server certificate is from another CA than those of the other members.
-   * The check is for files from an earlier {@code holdfast init}, which do not list the CAs that
-   * clients trust. Such members all have the same CA, except during a CA rotation.
+   * Reports if this member's server certificate is from a different CA than the other members'
+   * certificates, because clients may then reject it. The check runs only for files that
+   * {@code holdfast init} of an earlier release created, which lack a copy of the CAs that clients
+   * trust. All members of such a cluster have the same CA, except during a CA rotation.
    */
   private void compareIssuers(Supplier<List<MemberRecord>> members) {
     Path file = options.clientTls().flatMap(TlsOptions::own).orElseThrow().certificate();

@@ -18,9 +18,10 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps the C1 compiler's queue short while Java 25 compiles the methods recorded in the AOT
- * training run (ADR 58). The JVM scans the whole queue for each method that it compiles, which for
- * thousands of methods costs several times as much as compiling them. A compiler directive makes
- * each thread wait for the method that it has queued.
+ * training run (ADR 58). A long queue is slow, because the JVM scans all of it for each method that
+ * it compiles. With thousands of methods, the scans cost several times as much as the compilation.
+ * This class therefore adds a compiler directive that makes a thread wait until the method that it
+ * has queued is compiled.
  */
 final class EagerCompilation {
 

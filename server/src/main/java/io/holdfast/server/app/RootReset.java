@@ -15,8 +15,9 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletionException;
 
 /**
- * Sets root's password from a file that a starting member finds among its own data; see ADR 94. No
- * request can create that file. The change goes through Raft, so every audit log records it.
+ * Resets root's password when a member starts, if the file {@code member/reset-root-password}
+ * exists in its data directory; see ADR 94. No API request can create that file. The change goes
+ * through Raft, so every member's audit log records it.
  */
 final class RootReset {
   private static final System.Logger LOG = System.getLogger(RootReset.class.getName());

@@ -48,8 +48,8 @@ record AccessCreation(
   }
 
   /**
-   * Adds the on-call role. An unrelated role with the same name is left alone, so that its users do
-   * not gain the permission to skip approvals.
+   * Adds the on-call role, whose users may change the application's values without an approval. An
+   * unrelated role with the same name is left alone, so that its users do not gain that permission.
    */
   private void addOnCallRole(Layout layout) {
     String name = layout.onCallRole();
@@ -178,8 +178,8 @@ record AccessCreation(
   }
 
   /**
-   * Adds a check, run before the application is created, that the request has the password of an
-   * existing user. Only then does that user get access to the application.
+   * Adds a password check for a user that already exists. It runs before the application is
+   * created. The user gets access to the application only if the request has that user's password.
    */
   private void checkPassword(String user, InstanceCredentials given) {
     creation

@@ -34,9 +34,10 @@ import java.util.stream.Stream;
  * Reads the locks, elections, scheduled jobs and service registrations of one application. Use it
  * in a {@code ClientWork} task, which limits its memory and CPU time.
  *
- * <p>The application's developers have no permission on these keys, because its instances also keep
- * data there. The caller instead needs read permission on the instance reports and on the profile's
- * layer, which only the developers' roles have.
+ * <p>The caller needs no permission on the keys that are read. The application's developers have
+ * none, because its instances also keep their own data there. The caller must instead be allowed to
+ * read both the instances' status reports and the profile's layer, as only the developers' roles
+ * are.
  */
 final class CoordinationState {
   private static final ObjectMapper JSON = new ObjectMapper();

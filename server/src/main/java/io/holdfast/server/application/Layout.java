@@ -202,7 +202,8 @@ record Layout(ApplicationKeys keys, List<List<String>> groups) {
 
   /**
    * Returns the marker key that records that a user was deleted with its application. If the user
-   * is created again, it must get a new password.
+   * is created again, it must get a new password. Otherwise the deleted application's instances
+   * could read the new application.
    */
   static Key deletedUser(String user) {
     return Key.of(DELETED_USERS + user);

@@ -164,8 +164,9 @@ final class Promotion {
   }
 
   /**
-   * Returns the value to store for a copied property. It gets a content type only if applications
-   * would otherwise not read it verbatim.
+   * Returns the value to store for a copied property. It keeps the target key's content type,
+   * unless applications would then read it differently than the source, for example by expanding a
+   * literal value or dropping a final line break.
    */
   private StoredValue valueOf(PropertyUpdate.Write copy, StoredValue origin, Octets key) {
     String text = copy.value();

@@ -19,10 +19,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Deletes an application's history of shared layer changes when its history is purged, and also the
- * record of its creation if it has no keys left. This supports the command line of earlier
- * releases, which deletes an application with separate requests and relies on the purge to remove
- * these records.
+ * Takes part in purging an application's history. It deletes the log of changes to the
+ * application's list of shared layers and, if the application has no keys left, the record of its
+ * creation. The command line of earlier releases needs this: it deletes an application with
+ * separate requests, and relies on the purge to remove these records.
  */
 record RecordPurge(KeyValueService store) implements ApplicationRecords {
   @Override

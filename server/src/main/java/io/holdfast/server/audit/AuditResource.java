@@ -122,9 +122,9 @@ public class AuditResource {
           .setKey(ByteString.copyFrom(keys.start()))
           .setRangeEnd(ByteString.copyFrom(keys.rangeEnd()));
     }
-    // The next page's link has absolute times. With a duration, each page would begin later and
-    // miss records. Without an end time, paging might never finish, because each read is audited
-    // too.
+    // Put absolute times into the link to the next page. With a relative start, such as one hour
+    // ago, each page would begin later and miss records. Without a fixed end, paging might never
+    // finish, because each read of the audit log adds a record to it.
     String next =
         "/audit?"
             + filter("key", selection.key())

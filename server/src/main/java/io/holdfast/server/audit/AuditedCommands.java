@@ -100,8 +100,8 @@ final class AuditedCommands implements AppliedTrail {
 
   @Override
   public void applied(AppliedCommand applied) {
-    // Skip entries that are already in the audit log. Also skip a command whose precondition
-    // failed, because the member proposes the same request again.
+    // Skip entries that are already in the audit log. Also skip a command that was refused because
+    // keys that it depends on have changed: the member that proposed it retries the request.
     if (applied.index() <= notedIndex
         || applied.refusal().filter(EtcdError.PRECONDITION_FAILED::equals).isPresent()) {
       return;

@@ -7,11 +7,11 @@ import io.holdfast.server.ops.MetricFamilies;
  *
  * @param succeededTotal backups that were written, checked and made durable
  * @param failedTotal backups that failed
- * @param lastSuccessMillis when the last one succeeded, in milliseconds since 1970; 0 if the
- *     directory shows none
+ * @param lastSuccessMillis when the last one succeeded, in milliseconds since 1970; 0 if the backup
+ *     directory has none
  * @param lastSizeBytes its size
  * @param lastDurationNanos how long it took
- * @param kept checked backups of this member in the directory
+ * @param kept the number of this member's verified backups in the backup directory
  */
 public record BackupCounters(
     long succeededTotal,

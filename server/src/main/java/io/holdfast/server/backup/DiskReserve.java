@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 /** Checks whether a backup fits on a disk, leaving the space that the member needs for writes. */
 record DiskReserve(MemberContext member, LongSupplier watermarkBytes) {
   /**
-   * The free space to keep on the data disk after a backup, as a multiple of the backup's size. It
-   * is added to the watermark (the free space below which the member refuses puts), and is at most
-   * as large as the watermark.
+   * The safety margin that must stay free on the data disk after a backup, per byte of the backup.
+   * The margin comes on top of the watermark (the free space below which the member refuses puts),
+   * and is capped at the size of the watermark.
    */
   private static final int MARGIN_PER_BYTE = 100;
 

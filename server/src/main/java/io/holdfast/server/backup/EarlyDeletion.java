@@ -29,8 +29,9 @@ final class EarlyDeletion {
       freeBefore = OptionalLong.empty();
       missing = shortage.neededBytes() - shortage.freeBytes();
     } else {
-      // The free space is unknown, so estimate it by the bytes written before the failure. That
-      // estimate is useless if the write failed only after the last byte.
+      // The free space is unknown, so estimate it by the bytes that were written before the
+      // failure. If all bytes were written and the write still failed, that says nothing, so assume
+      // 0.
       long written = shortage.freeBytes() < shortage.neededBytes() ? shortage.freeBytes() : 0;
       missing = shortage.neededBytes() - Math.max(written, deletedBytes);
     }

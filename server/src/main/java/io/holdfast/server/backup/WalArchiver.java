@@ -72,7 +72,7 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
    */
   private Optional<ChainName> unfinished = Optional.empty();
 
-  /** Whether the worker thread is writing log entries or a base snapshot to the archive. */
+  /** What the worker thread is writing to the archive: log entries or a base snapshot. */
   private Write writing = Write.ENTRIES;
 
   WalArchiver(MemberContext member, ArchiveOptions options, DiskReserve reserve, Executor worker) {
@@ -241,8 +241,8 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
   private void deleteUnfinished() throws IOException {
     if (unfinished.isPresent()) {
       ChainName left = unfinished.get();
-      // The listing only tests that the archive is reachable. If it is not, this throws before the
-      // one attempt to delete the incomplete snapshot is used up.
+      // List the folder only to test that the archive is reachable. The deletion below is attempted
+      // just once, and that attempt must not be wasted on an outage.
       store.list(left.text());
       // Deletion is attempted only once: an archive that forbids deleting must still get a base
       // snapshot.

@@ -55,8 +55,9 @@ record BackupProtection(ClusterFolder folder, BackupStatus backup) {
   }
 
   /**
-   * Writes root's current password to the members' {@code initial-root-password-file}. Otherwise
-   * the restore would bring back the initial password, which may have been deliberately replaced.
+   * Writes root's current password to the members' {@code initial-root-password-file}. If the
+   * backup has no root user, the restored cluster takes root's password from that file. It would
+   * otherwise still have the initial password, which may have been deliberately replaced.
    */
   private void giveToMembers(String password) throws IOException {
     for (MemberFolder member : folder.members()) {

@@ -147,8 +147,9 @@ final class CaRotation {
   private void finish(int days) throws IOException {
     requireInstalled();
     dropPrevious();
-    // The new server certificates name the current version of the cluster folder. Later commands
-    // can then detect an outdated copy of it, which would still trust the old CAs.
+    // Renew the server certificates, because each records the version of the cluster folder that
+    // issued it. A later command can then detect that it runs on an older copy of the folder, which
+    // would still trust the old CAs.
     certificates.renewClientPorts(days);
   }
 

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code holdfast cluster}: maintains a cluster together with the folder of {@code holdfast init}.
+ * {@code holdfast cluster}: maintains a cluster, and keeps the directory that {@code holdfast init}
+ * created for it (the cluster folder) up to date.
  */
 @Command(
     name = "cluster",

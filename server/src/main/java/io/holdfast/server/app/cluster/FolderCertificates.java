@@ -76,9 +76,9 @@ final class FolderCertificates {
   }
 
   /**
-   * Returns the ports (client, peer) whose certificate Holdfast may renew for this member, because
-   * a CA that Holdfast generated has issued it. That need not be the current CA, so a renewal also
-   * replaces a certificate from the wrong one.
+   * Returns the ports (client, peer) for which Holdfast may renew this member's certificate. It may
+   * if the issuer is any CA that Holdfast generated, not only the current one. A renewal therefore
+   * also repairs a certificate from the wrong CA.
    */
   List<Side> managedSides(MemberFolder member) {
     return Stream.of(Side.values())
@@ -126,9 +126,9 @@ final class FolderCertificates {
   }
 
   /**
-   * Copies the CAs that clients trust ({@code admin/ca.pem}) into each member's folder. It skips a
-   * member that has no such copy yet and whose certificate is from an unknown CA, which the
-   * operator must have given to clients in another way.
+   * Copies the CAs that clients trust ({@code admin/ca.pem}) into each member's folder. A member is
+   * skipped if it has no copy yet and its certificate is from an unknown CA. Clients must then get
+   * their trusted CAs from somewhere other than {@code admin/ca.pem}.
    */
   void shareClientTrust() throws IOException {
     for (MemberFolder member : folder.members()) {

@@ -71,7 +71,8 @@ final class FolderKeys {
 
   /**
    * Checks that the folder has all encryption keys in {@code used}, and writes all keys to every
-   * key file. The current key comes first, unless a new key that is not used yet does.
+   * key file. The key {@code current} is moved to the top, unless the first key is a new one that
+   * the cluster does not use yet, as after {@code cluster rotate-key}.
    *
    * @param user what needs the keys, such as "the cluster", for the error message
    */

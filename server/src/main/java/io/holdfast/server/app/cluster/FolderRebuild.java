@@ -14,9 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Rebuilds a lost or outdated cluster folder from the files exported from the members' hosts, which
- * have everything except the CAs' keys. Without those keys it starts a {@link CaRotation}: the
- * peers keep their certificates until all of them trust the new CA.
+ * Rebuilds a lost or outdated cluster folder (the directory that {@code holdfast init} created)
+ * from files that were exported from the members' hosts. Those have everything except the CAs'
+ * private keys. If the folder lacks these keys too, it creates new CAs and starts a
+ * {@link CaRotation}. The members keep their peer certificates until all of them trust the new peer
+ * CA.
  */
 final class FolderRebuild {
   private final ClusterFolder folder;
@@ -66,9 +68,9 @@ final class FolderRebuild {
   }
 
   /**
-   * Returns whether the cluster folder has the CAs that the members use, with their private keys.
-   * The peer CA must be the first in each trust file, where a rotation puts the newest, so that an
-   * old CA is never reinstated.
+   * Returns whether the cluster folder has the CAs that the members use, with their private keys. A
+   * CA rotation puts the newest CA first in each member's trust file. The folder's peer CA thus
+   * counts only if no other generated CA precedes it there, so that an old CA is never reinstated.
    */
   private boolean hasCurrentCas() {
     for (Side side : Side.values()) {

@@ -20,11 +20,11 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Prepares the folders so that each member restores the same backup at its next start. */
+/** Prepares the members' folders so that each member restores the same backup at its next start. */
 final class FolderRestore {
   /**
-   * The file with the revision of the last restore. A second restore must go beyond the revisions
-   * that clients have seen since the first.
+   * The file with the revision at which the last restored cluster started. A second restore must
+   * start at a revision higher than any that clients have seen since the first.
    */
   private static final Path LAST_REVISION = Path.of("admin", "restored-revision");
 
@@ -135,9 +135,9 @@ final class FolderRestore {
   }
 
   /**
-   * Returns whether a restore is prepared and can be cancelled. It also checks {@link
-   * #LAST_RESTORE}, because after a restore to new hosts the operator may have moved the old
-   * members' folders back, and those have no restore setting.
+   * Returns whether a restore is prepared and can be cancelled. Usually the members' folders then
+   * have a restore setting. To cancel a restore to new hosts, however, the operator first moves the
+   * old members' folders back, which have none. {@link #LAST_RESTORE} identifies that case.
    */
   private boolean isPrepared() throws IOException {
     return hasRestoreFile() || (lastRestore().containsKey("members") && hasEarlierToken());

@@ -28,7 +28,7 @@ final class Redaction {
               "(?s:-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(?:-----END [A-Z ]*-----|\\z))",
               "\\beyJ[\\w-]+\\.[\\w-]+\\.[\\w-]*", // a JSON Web Token
               "(?<=://)[^/\\s\"]+(?=@)", // user and password in a URL
-              "(?<=_OPTIONS: ).+", // Java repeats its options when it starts
+              "(?<=_OPTIONS: ).+", // JAVA_TOOL_OPTIONS etc., which a starting JVM prints
               "(?<=Bearer )[^\\s\"]+",
               "(?<![\\w+/-])[\\w+/-]{43}=", // an encryption key in base64
               "\\b\\p{XDigit}{64}\\b")); // an encryption key in hexadecimal

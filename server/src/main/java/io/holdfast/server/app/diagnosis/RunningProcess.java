@@ -105,7 +105,8 @@ public record RunningProcess(long pid) {
             "jdk.jcmd/sun.tools.jcmd.JCmd",
             Long.toString(pid),
             "Thread.print");
-    // Java prints these variables in its output, including any passwords in them.
+    // Remove the variables with JVM options: the new JVM would print them, with any passwords in
+    // them, into the thread dump.
     builder
         .environment()
         .keySet()

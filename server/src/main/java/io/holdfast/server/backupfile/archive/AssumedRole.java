@@ -113,7 +113,8 @@ final class AssumedRole implements S3Credentials {
     return new String(body, UTF_8);
   }
 
-  // The parser's exceptions quote the response, which contains the secret key.
+  // The parser's exception is not kept as the cause, because it quotes the response, which contains
+  // the secret key.
   @SuppressWarnings("UnusedException")
   private Session parse(String response) throws IOException {
     try {

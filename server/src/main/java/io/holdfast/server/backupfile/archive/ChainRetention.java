@@ -114,8 +114,8 @@ public final class ChainRetention {
 
   /**
    * Returns the candidates that the newest intact chain (a base snapshot with its log entries)
-   * makes redundant: they began before it, and do not end after it. Start times never change, so
-   * members that clean up concurrently all keep that chain.
+   * makes redundant: they began before it, and do not end after it. "Newest" goes by the start
+   * time, which never changes. Members that clean up concurrently therefore all keep that chain.
    */
   private static List<ChainName> superseded(
       ArchiveStore store, String cluster, List<ChainName> candidates, Interlude between)

@@ -59,9 +59,9 @@ public record RestorePoint(Position position, List<Chain> chains) {
     if (makers.stream().anyMatch(maker -> !isSame(maker.entry(), makers.get(0).entry()))) {
       throw ambiguous(leading);
     }
-    // If some archived files were unreadable, they may hold the same revision number from another
-    // Raft log, as after a restore. Go on only if they were written during the same period as the
-    // readable ones.
+    // An unreadable chain (a base snapshot with its log entries) may come from another Raft log, as
+    // after a restore, where the same revision number means different data. So if any chain was
+    // unreadable, go on only if a readable one overlaps in time with the others.
     if (!makers.isEmpty()
         && (failures.isEmpty()
             || leading.stream().anyMatch(chain -> ranBeside(chain, covering, revision)))) {
@@ -111,9 +111,11 @@ public record RestorePoint(Position position, List<Chain> chains) {
   }
 
   /**
-   * Returns whether {@code later} may continue the Raft log of {@code rival} after a gap in the
-   * archive. {@code found} has the wanted revision, and comes from a different Raft log than {@code
-   * rival}.
+   * Returns whether the chains {@code rival} and {@code later} may be parts of one Raft log, with a
+   * gap in the archive between them. A chain is a base snapshot with its log entries. The revision
+   * to restore was found in a third chain, {@code found}, which comes from a different Raft log
+   * than {@code rival}. If this returns true, the gap may hide another revision with the same
+   * number.
    */
   private static boolean mayContinue(Chain rival, Chain later, Chain found) {
     return Lineage.positionsAgree(rival, later)
@@ -124,9 +126,12 @@ public record RestorePoint(Position position, List<Chain> chains) {
 
   /**
    * Returns whether the cluster that archived {@code rival} may have created {@code revision} by a
-   * write, instead of being restored from a backup that already had it. That requires its later
-   * base snapshots ({@code above}) to have a Raft index high enough for one entry per revision
-   * since then.
+   * write of its own. The alternative is that it was restored from a backup that already had the
+   * revision.
+   *
+   * <p>Each new revision takes one Raft log entry, and a restored cluster starts a new log. A base
+   * snapshot at revision 1000 and Raft index 50 therefore proves that its cluster did not write
+   * revision 900. {@code above} has the base snapshots at or after the revision.
    */
   private static boolean mayHavePassed(Chain rival, long revision, List<Chain> above) {
     return above.stream()
