@@ -74,11 +74,14 @@ final class Bodies {
   }
 
   /**
-   * Adds a layer's property sources for the profile {@code default}. Spring's client asks for that
-   * profile before it knows the active ones, and keeps both responses. These sources therefore need
-   * distinct names, or they would replace those of the second response. Profile-specific properties
-   * get an {@code on-profile} condition, so that the client drops them once another profile is
-   * active.
+   * Adds a layer's properties to the response for the profile {@code default}, as up to two
+   * property sources.
+   *
+   * <p>Spring's client sends two requests: first for {@code default}, and then for the active
+   * profiles. It keeps the sources of both responses. The names of these sources get a suffix, or
+   * they would replace the second response's sources for the same layer. Profile-specific
+   * properties go into a source with the condition {@code on-profile: default}, so that the client
+   * drops them once another profile is active.
    */
   private static void addBeforeProfiles(ArrayNode sources, String layer, List<Property> own) {
     Map<Boolean, List<Property>> parts =

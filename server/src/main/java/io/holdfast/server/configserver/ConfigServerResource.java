@@ -106,9 +106,9 @@ public class ConfigServerResource {
   }
 
   /**
-   * Reads the keys of the selected layers. A layer of the profile {@code default} is read only if
-   * it has keys. Spring's client always asks for that profile first, and the request must not fail
-   * because its user may read only the active profiles.
+   * Reads the keys of the selected layers, skipping empty layers of the profile {@code default}.
+   * Spring's client always asks for that profile first, even if its user has permission only for
+   * the active profiles. Reading such an empty layer would fail the request for no reason.
    */
   private CompletionStage<SortedMap<Octets, StoredValue>> read(Selection selection) {
     List<String> ofDefault = new ArrayList<>(selection.defaultLayers());

@@ -99,8 +99,9 @@ public final class EncryptionFeature implements GrpcFeature {
   }
 
   /**
-   * In a new store, stops responses from masking values merely because they are encrypted at rest.
-   * A store that already has writes, such as a restored one, keeps its setting.
+   * Turns off the rule that responses mask every value that is encrypted at rest as a secret. It
+   * does so only in a new store. A store that already has writes, such as a restored one, keeps its
+   * setting.
    */
   private static CompletionStage<?> unmaskIfNew(FeatureContext context, Caller caller) {
     return context.member().store().currentRevision() > 1

@@ -15,14 +15,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Splits watch events whose size is unknown until they are read from the store into responses
- * (parts), each up to about the request size limit. A response ends at a revision boundary if
- * possible. A single larger revision is split into fragments if the watcher allows that, and is
- * sent whole otherwise.
+ * Reads a watcher's events from the store, and splits them into watch responses (parts). The size
+ * of the events is not known before they are read. Each response holds up to about the request size
+ * limit, and ends at a revision boundary if possible. A revision that is larger than that is split
+ * into fragments if the watcher allows fragments, and is sent whole otherwise.
  *
  * <p>The exception is a bulk write, such as an import or a draft, that exceeds the client's message
  * limit. Sending it whole would end the watch permanently, so it is fragmented although the watcher
- * did not ask for that. etcd's own limits allow no such revision.
+ * did not ask for that. In etcd, the limits on a transaction rule out such a revision.
  *
  * <p>One response is read at a time, on the thread that reads the store.
  */

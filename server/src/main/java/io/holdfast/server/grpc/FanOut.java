@@ -6,9 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Sends a change to thousands of streams of one event loop, a few at a time. Requests, and the
- * changes of other applications, are handled in between, so they do not wait for all streams.
- * Thread-safe.
+ * Runs the tasks that send one change to thousands of watch streams of an event loop, a few tasks
+ * at a time. Between these batches the event loop handles requests and the changes of other
+ * applications, which would otherwise wait until every stream was served. Thread-safe.
  */
 final class FanOut implements Executor {
   private static final int STREAMS_AT_ONCE = 32;

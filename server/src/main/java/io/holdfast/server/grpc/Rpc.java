@@ -25,7 +25,8 @@ public record Rpc(
     /** A read-only member also serves this RPC. */
     READ_ONLY,
     /**
-     * The member that receives the RPC audits it, because the Raft log does not name its caller.
+     * The member that receives this RPC writes its audit record. This is needed for an RPC whose
+     * caller is not recorded in any Raft log entry.
      */
     AUDITED_ON_ARRIVAL
   }

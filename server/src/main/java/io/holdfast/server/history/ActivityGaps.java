@@ -13,9 +13,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Finds the layers whose history no longer reaches back to the start of the requested period, among
- * those that the caller may read. The times of removed history entries are not kept. They count as
- * older than the period only if a remaining entry with a later revision is older than the period.
+ * Finds the gaps in the activity list: readable layers whose history may have lost entries of the
+ * requested period.
+ *
+ * <p>The times of removed entries are not kept, so a layer that has lost entries is reported by
+ * default. It is not reported if a remaining entry, at the same or a later revision than the
+ * removed ones, is older than the period. That proves that the removed entries are older too.
  */
 record ActivityGaps(HistoryReader reader, long sinceMillis) {
   private static final int NAMED_MAX = 5;
@@ -101,8 +104,9 @@ record ActivityGaps(HistoryReader reader, long sinceMillis) {
   }
 
   /**
-   * Whether a layer had changes up to its floor, the revision where its history begins. A floor
-   * alone does not show that, because a new layer inherits one without having lost any entry.
+   * Whether a layer was written at or before the revision where its history begins (its floor), so
+   * that the history lacks changes. Having a floor does not prove that: a new layer starts with a
+   * floor too, although it has lost no entry.
    */
   private boolean hadChanges(Floor floor) {
     return floor.layer.overview().evicted()

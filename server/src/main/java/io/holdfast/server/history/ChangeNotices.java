@@ -58,8 +58,8 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
               found.accept(
                   new Notice.Candidate(
                       revision, subject, () -> describe(Webhook.CHANGED, layer, entry, told)));
-              // Report only direct writes here. A rollout sends its own notification of a skipped
-              // approval, and with stages it does so before it writes the keys.
+              // Report a skipped approval only for a direct write. A rollout sends its own
+              // notification about that; a staged rollout does so even before it writes the keys.
               if (SkippedApproval.isDirect(entry.annotation())) {
                 String event = Webhook.APPROVAL_SKIPPED;
                 found.accept(
@@ -71,8 +71,8 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
             }
           };
       table().forEachEntry(layer, offer);
-      // Offer one placeholder entry, so that a single notification covers all entries that were
-      // evicted or purged from the undo log.
+      // The entries up to the revision "floor" were evicted or purged from the undo log. Pass on
+      // one placeholder entry for that revision, so that a single notification covers them all.
       long floor = table().floor(layer);
       offer.accept(
           new UndoEntry(

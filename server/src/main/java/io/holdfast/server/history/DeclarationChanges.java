@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The declarations, such as "{@code card.pin} is secret" or "is ordinary", that one revision has
- * added or removed. They are stored as keys in the application's schema folder, so the undo log
- * records them under that folder.
+ * The declarations that one revision has added or removed. A declaration says that a property, such
+ * as {@code card.pin}, is secret or is ordinary (not secret). Declarations are stored as keys under
+ * the key prefix of the application's schemas, so the undo log records them under that prefix.
  */
 record DeclarationChanges(UndoEntry entry, List<Change> changes) {
   private static final int NAMED_MAX = 20;

@@ -173,8 +173,9 @@ final class HistoryReader {
   }
 
   /**
-   * Returns the given application or profile, followed by one scope with the same profile for each
-   * shared layer that it reads.
+   * Returns the given scope, followed by a scope for each shared layer that its application reads.
+   * All have the same profile. For example, {@code shop} with the profile {@code prod} is followed
+   * by {@code kafka} with {@code prod} if it uses the shared layer {@code kafka}.
    */
   List<Scope> ownersOf(Scope scope) {
     return ownersOf(scope, resolve(scope.keys()));
@@ -239,7 +240,7 @@ final class HistoryReader {
 
   /**
    * Returns the revision under which the history lists an undo log entry. An entry can span several
-   * revisions, and is listed under the last one, up to the revision being read.
+   * revisions. The result is the last of them, but no later than the revision being read.
    */
   long revisionOf(UndoEntry entry) {
     return Math.min(entry.lastRevision(), store.revision());

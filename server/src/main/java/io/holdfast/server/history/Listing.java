@@ -349,7 +349,8 @@ final class Listing {
 
   /**
    * Adds a summary such as "card.pin is declared secret" to a history entry, creating the entry if
-   * needed. The summary goes into the origin field, because clients of every release show that.
+   * needed. The summary is appended to the entry's free-text {@code origin} field, because clients
+   * of every release display that field.
    */
   HistoryEntry with(Optional<HistoryEntry> known, DeclarationChanges declared) {
     HistoryEntry.Builder entry =

@@ -68,8 +68,9 @@ public final class LogSnapshot implements Closeable {
     try {
       in = Files.newInputStream(path);
     } catch (NoSuchFileException gone) {
-      // A missing plain file has been compressed since; a missing compressed one has passed its
-      // retention time.
+      // The file has disappeared since the snapshot was taken. An uncompressed file was compressed,
+      // so open that version. A compressed file was deleted after its retention time, so treat it
+      // as empty.
       return compressed
           ? InputStream.nullInputStream()
           : openRotated(path.resolveSibling(path.getFileName() + RotatingFile.COMPRESSED));

@@ -59,8 +59,8 @@ public final class DryRun {
     try (Resources resources = new Resources()) {
       Stages stages = Stages.build(config, environment, resources);
       Replica replica = stages.replica();
-      // Apply the recovered WAL entries too, because one may need an encryption key that the stored
-      // data does not refer to yet.
+      // Apply the recovered WAL entries too, to detect a missing encryption key. An entry may need
+      // a key that the stored data does not use yet.
       replica.context().applier().apply(replica.storage().recovered().restored().entries());
       refuseIfRemoved(replica.context());
       if (isPod) {

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.ServiceLoader;
 
 /**
- * A feature that the rest of the server does not import (docs/adr/0070). It is registered by one
- * line in this interface's file under {@code META-INF/services}, and each member gets a new
- * instance.
+ * A plug-in that adds a feature, such as the history, to a member. The rest of the server does not
+ * import its classes (docs/adr/0070), but finds it with {@code ServiceLoader}: register it with one
+ * line in this interface's file under {@code META-INF/services}. Each member gets a new instance.
  */
 public interface ServerFeature {
   /**

@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Keeps a pod that Kubernetes wants to stop running until the cluster stays available without its
+ * Delays the shutdown of a Kubernetes pod until the cluster can stay available without this pod's
  * member; see ADR 55.
  *
- * <p>A member announces that it is stopping before its final check of the others. If two members
- * decide at the same time, at least one therefore sees the other's announcement, withdraws its own,
- * and retries after a random pause.
+ * <p>Two members must not stop at the same time. So a member first announces that it is stopping,
+ * and then checks the others one last time. If two do this at once, at least one sees the other's
+ * announcement, withdraws its own, and retries after a random pause.
  */
 final class StopGuard {
   private static final System.Logger LOGGER = System.getLogger(StopGuard.class.getName());
@@ -53,9 +53,9 @@ final class StopGuard {
     boolean hasRemovedThisMember();
 
     /**
-     * Asks a member for its availability over the connection that Raft uses. An uninstall deletes
-     * the pods' DNS names, after which no new connection succeeds although the cluster keeps its
-     * leader.
+     * Asks another member whether it is available. It reuses Raft's open connection, because a new
+     * one may fail: uninstalling deletes the pods' DNS names, while the cluster keeps its leader
+     * over the existing connections.
      */
     CompletionStage<Availability> availabilityOf(long memberId);
   }
@@ -189,8 +189,9 @@ final class StopGuard {
       return Optional.of(
           "waiting until these members are ready, so that only one is down at a time: " + missing);
     }
-    // With only two voters, stopping one loses the quorum, so wait for a third to join. This
-    // happens after a pod's former member is removed and before its new one is added.
+    // With only two voters, stopping one loses the quorum, so wait for a third to join. A larger
+    // cluster can be down to two while a pod's member is replaced: the former member has been
+    // removed, and the new one has not been added yet.
     return voters == 2 && replicas.orElse(0) > voters
         ? Optional.of("waiting until another pod has joined the cluster")
         : Optional.empty();

@@ -29,7 +29,10 @@ public class ConsoleSso {
   /** The route order: after {@link AccessControl}, before {@link ConsolePages}. */
   private static final int ORDER = -1;
 
-  /** The longest time that an unresponsive issuer can delay a sign-in with a password. */
+  /**
+   * How long a request for the console's page or SSO settings waits for OIDC discovery. The limit
+   * lets users still sign in with a password while the issuer does not respond.
+   */
   private static final long WAIT_SECONDS_MAX = 3;
 
   /** The ID and scopes with which the console signs in at the OIDC issuer, as a public client. */

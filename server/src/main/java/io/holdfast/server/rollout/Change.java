@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 /**
  * A put or a delete of one key.
  *
- * @param before in a draft: what the key held when it was created
+ * @param before in a draft: the key's value at the time when the draft was created
  * @param after empty for a delete
  * @param modRevision in a request: the revision that the key must still have
  */

@@ -10,9 +10,11 @@ import java.util.Locale;
  * got. It is part of a stored record.
  *
  * @param durationMillis measured from the publication; 0 for a permanent change
- * @param dueMillis by the clock of the member that published it; 0 until then
+ * @param dueMillis when the change is to be undone, by the clock of the member that published it; 0
+ *     before it is published
  * @param detail why the restore fails, what it has left unchanged, or who has cancelled it
- * @param cancelRequestedBy who waits for an approval to cancel it; has no name if nobody does
+ * @param cancelRequestedBy the user whose request to cancel the deadline waits for approval; the
+ *     name is empty if there is no such request
  */
 public record Deadline(
     long durationMillis, State state, long dueMillis, String detail, Identity cancelRequestedBy) {

@@ -10,9 +10,10 @@ import java.util.List;
  * @param authorSubject see {@link Identity#subject}
  * @param bytes the size of the keys, and of the values before and after
  * @param parts the number of keys across which the encoded changes are stored
- * @param reached the layers of applications that it changes, if its target is a folder above them
- * @param users the prefixes of the applications that a changed layer is shared with, as of the
- *     draft's latest start
+ * @param reached the application layers that it changes, if its target is a prefix that spans
+ *     applications, such as {@code config/}
+ * @param users the prefixes of the applications with which a changed layer was shared when the
+ *     draft's rollout was last started
  * @param approver empty until it is approved
  * @param approverRoles the roles that the rules required of the approver
  * @param deadline {@link Deadline#NONE} for a permanent change
@@ -36,9 +37,9 @@ public record Draft(
     List<String> users) {
 
   /**
-   * Separates a draft's ID from a digest of its property changes, as in {@code ID-DIGEST}. A
-   * reviewer gets this longer ID once other writes have altered which property values the draft
-   * changes.
+   * The separator in {@code ID-DIGEST}, the longer form of the ID with which a reviewer approves a
+   * draft. It is used once other writes have altered the draft's effect on the properties. The
+   * digest identifies the effect that the reviewer was shown.
    */
   public static final char REVIEW_MARK = '-';
 

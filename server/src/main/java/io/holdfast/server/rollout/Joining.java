@@ -6,7 +6,8 @@ import io.holdfast.server.error.StoreException;
 import java.util.List;
 
 /**
- * An instance that asks to be selected for a rollout before it reads its configuration.
+ * The request of a starting application instance to take part in a rollout. The instance sends it
+ * before it reads its configuration.
  *
  * @param labels each as {@code name=value}
  * @param prefixes the layers that it reads

@@ -16,9 +16,10 @@ import java.util.Optional;
 
 /**
  * The firing alerts that one user has reported for an application or one of its profiles. They are
- * stored as JSON in one key, so the names of the components are a stored format.
+ * stored as JSON in one key, so renaming a record component changes the stored format.
  *
- * @param onlyLayers empty, unless the user may abort only rollouts of these layers
+ * @param onlyLayers if not empty, the user may abort only rollouts of these layers, and so the
+ *     alerts block only those rollouts
  */
 public record LayerAlerts(String layer, String user, List<String> onlyLayers, List<Alert> alerts) {
   public static final String PREFIX = RolloutKeys.PREFIX + "alerts/";

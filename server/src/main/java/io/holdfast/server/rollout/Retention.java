@@ -13,8 +13,9 @@ public final class Retention {
   private Retention() {}
 
   /**
-   * Returns how many ended rollouts like {@code one} are kept for the same changed layers. Rollouts
-   * that only restart instances have a separate, lower limit.
+   * Returns how many ended rollouts of the same kind as {@code one} are kept for each set of
+   * changed layers. There are two kinds: rollouts that change keys, and those that only restart
+   * instances, which have a lower limit.
    */
   public static int keptLike(Summary one) {
     return one.restartOnly() ? RESTARTS_PER_SCOPE_MAX : ENDED_PER_SCOPE_MAX;

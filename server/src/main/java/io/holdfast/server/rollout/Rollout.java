@@ -16,13 +16,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The record of a draft and of its rollout. It is stored as JSON, so the names of the components,
- * also of nested records, are a stored format.
+ * The record of a draft and of its rollout. It is stored as JSON, so renaming a component of this
+ * record, or of a nested one, changes the stored format.
  *
  * @param name unique in the store: its {@link #title}, followed by a tilde and its {@link #scope}
  *     if another record had that name
- * @param run the progress through the stages; it has no stages for a draft, or for one that was
- *     published at once
+ * @param run the progress through the stages; it has no stages before the rollout starts, or if the
+ *     draft was published at once
  * @param updatedMillis when it was stored, by the clock of the member that stored it; only for
  *     display
  * @param reason why it was rolled back, who promoted it early, or why its restarts have stopped

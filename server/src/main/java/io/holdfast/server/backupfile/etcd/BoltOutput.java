@@ -79,8 +79,9 @@ final class BoltOutput {
   }
 
   /**
-   * Ends the current bucket. Its value is its root page and a sequence number that etcd does not
-   * use; an empty bucket has an inline page.
+   * Ends the current bucket, and records the value that describes it in the tree of buckets. That
+   * value is the ID of the bucket's root page, followed by a sequence number that etcd does not
+   * use. An empty bucket has no root page; an empty page is appended to the value instead.
    */
   private void endBucket() throws IOException {
     if (bucket == null) {

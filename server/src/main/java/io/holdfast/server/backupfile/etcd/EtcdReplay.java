@@ -112,9 +112,9 @@ public final class EtcdReplay {
   }
 
   /**
-   * Returns whether Holdfast may check more permissions for this transaction than etcd did. Older
-   * etcd versions do not check nested transactions, and on a put with a lease, no version checks
-   * the other keys of that lease.
+   * Returns whether Holdfast may deny a transaction that etcd allowed, because it checks more
+   * permissions. There are two such cases. Older etcd versions do not check nested transactions.
+   * And for a put with a lease, no etcd version checks the other keys attached to that lease.
    */
   private static boolean isAskedMore(Command.Txn txn) {
     return operations(txn)

@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One version of the cluster folder that {@code holdfast init} creates. Each change by {@code
- * holdfast cluster} adds one, so that an outdated copy of the folder can be detected.
+ * One version of the directory in which {@code holdfast init} generates a cluster's files (the
+ * cluster folder). Each {@code holdfast cluster} command that changes the folder adds a version, so
+ * that an outdated copy of the folder can be detected.
  *
  * @param id distinguishes changes that were made to different copies of the folder
  */

@@ -6,10 +6,10 @@ import io.netty.channel.ChannelPromise;
 import java.util.function.BooleanSupplier;
 
 /**
- * Defers closing an HTTP/2 connection while the member stops, because gRPC's handler turns the
- * close into a GOAWAY frame. Some clients, such as the HttpClient of older JDKs, fail their open
- * requests when they get that frame. A client needs the frame only when it has its responses, or
- * sends a further request.
+ * Delays the GOAWAY frame of an HTTP/2 connection while the member stops. Some clients, such as the
+ * HttpClient of older JDKs, fail their open requests when they get that frame. gRPC's handler sends
+ * it when the connection is closed, so this handler holds the close back. It passes the close on
+ * once the open requests have ended, or the client sends a new request.
  *
  * <p>It is the last handler in the connection's pipeline, and runs on its event loop.
  */
@@ -25,8 +25,8 @@ final class DeferredGoAway extends ChannelOutboundHandlerAdapter {
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
     Runnable close = () -> context.close(promise);
     if (deferred == null && hasOpenRequests.getAsBoolean()) {
-      // Runs as a separate task, because streams open and close while other frames are being
-      // processed.
+      // Close in a separate task. send() is called when a stream opens or closes, which happens in
+      // the middle of processing frames.
       deferred = () -> context.executor().execute(close);
     } else {
       close.run();

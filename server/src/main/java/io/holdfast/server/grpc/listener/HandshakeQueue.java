@@ -8,12 +8,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Paces the TLS handshakes of a listener, so that a burst of new connections does not make the
- * calls of established ones time out (ADR 87). Thread-safe.
+ * Limits how many TLS handshakes of a listener start at once, so that a burst of new connections
+ * does not make the calls of established ones time out (ADR 87). Thread-safe.
  *
- * <p>A queued handshake begins when an earlier one has run its first TLS task, and the event loop
- * has then run its pending tasks. The newest handshake goes first, because its client is the least
- * likely to give up. A handshake whose client disconnects is dropped from the queue.
+ * <p>A handshake holds a slot while its first TLS task runs. The slot is freed by a task on the
+ * event loop, so the work that is already queued there runs before the next handshake. The newest
+ * waiting handshake goes first, because its client is the least likely to give up. A handshake
+ * whose client disconnects is dropped from the queue.
  */
 final class HandshakeQueue {
   private final int runningMax;

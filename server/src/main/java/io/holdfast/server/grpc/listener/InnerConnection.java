@@ -14,13 +14,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * An HTTP/1.1 connection to the HTTP server inside the process, on behalf of a client's {@linkplain
- * Splice HTTP/1.1 connection} or {@linkplain StreamSplice HTTP/2 stream}.
+ * An HTTP/1.1 connection to the HTTP server inside the process, on behalf of a client's
+ * {@linkplain Splice HTTP/1.1 connection} or {@linkplain StreamSplice HTTP/2 stream}.
  *
- * <p>Three channels take part: the client's socket and our outer end, both on the socket's event
- * loop, and the HTTP server's inner end on one of its own loops. The bytes in flight are counted in
- * each direction; the source is paused above a high watermark, and resumed below a low one. So
- * neither an endless request nor a client that reads slowly can fill the memory.
+ * <p>Three channels take part: the client's socket, and the two ends of the in-process connection.
+ * The client-side end ({@code outer}) runs on the socket's event loop. The server-side end
+ * ({@code inner}) runs on an event loop of the HTTP server.
+ *
+ * <p>The bytes in flight are counted in each direction. The sender is paused above a high
+ * watermark, and resumed below a low one. So neither an endless request nor a client that reads
+ * slowly can fill the memory.
  */
 abstract sealed class InnerConnection permits Splice, StreamSplice {
   static final long HIGH_BYTES = 256 * 1024;
@@ -49,7 +52,9 @@ abstract sealed class InnerConnection permits Splice, StreamSplice {
    */
   abstract void dropClient();
 
-  /** Connects the outer end, whose handler then reads the server's responses. */
+  /**
+   * Opens the in-process connection to the HTTP server; {@code fromServer} receives the responses.
+   */
   final ChannelFuture connect(LocalAddress server, ChannelHandler fromServer) {
     return new Bootstrap()
         .group(socket.eventLoop())

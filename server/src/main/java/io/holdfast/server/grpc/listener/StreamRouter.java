@@ -179,8 +179,8 @@ final class StreamRouter extends Http2FrameListenerDecorator {
               ? Optional.empty()
               : Admission.ofProcess().admitRequest(splice.closed());
       if (full.isPresent()) {
-        // The limit on open HTTP requests does not count a refused stream, so reset the stream
-        // instead of leaving it open.
+        // Send the error, and reset the stream at once. A refused stream does not count against the
+        // limit on open HTTP requests, so it must not stay open.
         client.refuse(Refusal.unavailable(full.get()), !headOnly);
         client.reset(Http2Error.NO_ERROR);
         return;

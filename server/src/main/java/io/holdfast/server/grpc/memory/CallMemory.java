@@ -100,9 +100,9 @@ public final class CallMemory extends ServerStreamTracer {
   }
 
   private boolean admit(long bytes) {
-    // Bytes may come from the memory that is kept for arriving requests only if this request is
-    // small, or the connection's other requests hold little. So one connection with many large
-    // requests cannot take that memory from other connections.
+    // Part of the memory budget is set aside for arriving requests (tryAddRequest). This request
+    // may use that part only if it is small, or if the other requests on its connection hold little
+    // memory. Otherwise one connection with many large requests could use it all up.
     boolean first =
         requestBytes + bytes <= MemoryBudget.SMALL_BYTES
             || stream.orElseThrow().requestBytesOfOthers(requestBytes) <= MemoryBudget.MEDIUM_BYTES;

@@ -171,8 +171,9 @@ public final class Http2Streams extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Reads the length of the first message. The prefix may span frames; its flag byte is shifted
-     * out by the four length bytes.
+     * Reads the length of the first gRPC message from its five-byte prefix, which may span frames.
+     * The prefix is a flag byte and a four-byte length. All five bytes are shifted into one int, so
+     * the flag byte drops out and the length remains.
      */
     private void readPrefix(ByteBuf data) {
       for (int i = data.readerIndex(); i < data.writerIndex() && prefixBytes < PREFIX_BYTES; i++) {
@@ -253,8 +254,8 @@ public final class Http2Streams extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes the connection unless the write has completed. Data that is queued on a blocked socket
-     * consists of slices of large buffers, and keeps those buffers in memory.
+     * Closes the connection if the write has not completed, to free memory. The data that is queued
+     * on a blocked socket consists of slices of large buffers, and keeps those whole buffers alive.
      */
     private void closeUnless(ChannelFuture written) {
       if (!written.isDone()) {

@@ -30,9 +30,9 @@ public record ArchiveOptions(
   }
 
   /**
-   * Returns how old the last write to the archive may be before archiving counts as stopped. It is
-   * a minute more than twelve times {@code interval}; even an idle member writes once in six
-   * intervals.
+   * Returns how old the last write to the archive may be before archiving counts as stopped: twelve
+   * times {@code interval}, plus a minute. That leaves a margin, because even an idle member writes
+   * to the archive once every six intervals.
    */
   public Duration ageMax() {
     return interval.multipliedBy(12).plusMinutes(1);

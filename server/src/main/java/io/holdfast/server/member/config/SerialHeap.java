@@ -90,8 +90,8 @@ final class SerialHeap implements Heap {
     long collections = youngCollector.getCollectionCount();
     MemoryUsage now = eden.getUsage();
     long emptied = (collections - seenCollections) * now.getCommitted();
-    // The difference can be negative, because a full GC empties eden but is not in the young
-    // collector's count.
+    // The increase computed here can be negative, because a full GC empties eden without raising
+    // the young collector's count. Count it as zero then.
     allocatedBytes += Math.max(0, emptied + now.getUsed() - seenEdenBytes);
     seenCollections = collections;
     seenEdenBytes = now.getUsed();

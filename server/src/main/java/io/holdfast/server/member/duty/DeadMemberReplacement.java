@@ -19,17 +19,19 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Replaces a voter that has been unreachable for a long time with a standby learner. Without such a
- * learner, or below the required feature level, no member is removed. Each new leader measures the
- * time from zero, and does not count its own pauses.
+ * A background task of the leader that replaces a voter with a standby learner once the voter has
+ * been unreachable for a long time. No member is removed if there is no such learner, or if some
+ * member's release does not support replacement. A new leader starts measuring that time from zero.
+ * Time during which the leader's own process was paused does not count.
  */
 final class DeadMemberReplacement implements Duty {
   private static final System.Logger LOGGER =
       System.getLogger(DeadMemberReplacement.class.getName());
 
   /**
-   * The longest gap between two checks that counts towards a voter's time of being unreachable. The
-   * rest of a longer gap was a pause of this member, in which it could receive nothing.
+   * Of the time between two runs of this task, at most this much counts towards how long a voter
+   * has been unreachable. A longer gap means that this member itself was paused, and so could not
+   * have heard from the voter.
    */
   private static final long COUNTED_GAP_NANOS_MAX = Duration.ofSeconds(1).toNanos();
 

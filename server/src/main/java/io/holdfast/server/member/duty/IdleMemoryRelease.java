@@ -24,9 +24,10 @@ final class IdleMemoryRelease implements Duty {
   private static final int TURNS_TO_REST = 30;
 
   /**
-   * The number of idle seconds before the heap first shrinks, if it is small after startup. It
-   * shrinks this early because otherwise each young GC under light load would copy the objects left
-   * from startup, and the first full GC would interrupt that load.
+   * After this many idle seconds, a member that has just started with little data shrinks its heap
+   * for the first time. This is much sooner than usual, to get the full GC done before clients
+   * arrive. Otherwise each young GC under light load would copy the objects left from startup, and
+   * the first full GC would interrupt that load.
    */
   private static final int TURNS_TO_FIRST_REST = 2;
 
@@ -106,8 +107,8 @@ final class IdleMemoryRelease implements Duty {
   public void run(long nowNanos) {
     count(heap.allocatedBytes() - seenBytes);
     if (narrow && (busyTurns >= TURNS_TO_WORK || hasGrownBy(2 * GROWTH_BYTES_MIN))) {
-      // Grow the heap under load, and also once the old generation has grown a lot. Growing takes a
-      // full GC, whose pause would only get longer with more data.
+      // Grow the heap under load. Also grow it once the old generation has grown a lot: growing
+      // takes a full GC, and waiting for even more data would make that pause longer.
       heap.widen();
       narrow = false;
     } else if (isAtRest() && isWorthNarrowing()) {
@@ -120,8 +121,8 @@ final class IdleMemoryRelease implements Duty {
 
   /**
    * Records the bytes allocated since the last run of this task, and updates the counts of
-   * consecutive busy and quiet runs. The quiet count restarts when the quiet runs together have
-   * allocated too much.
+   * consecutive busy and idle seconds. The idle count restarts after a busy second, or when the
+   * seconds counted so far have together allocated more than a whole idle period may.
    */
   private void count(long bytes) {
     turns++;

@@ -15,8 +15,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * Removes the members whose pods the StatefulSet no longer has, one per run and the leader itself
- * last. Zero replicas is a stop of the whole cluster, and removes nobody.
+ * A background task that removes members from the cluster after their StatefulSet was scaled down.
+ * It removes one member per run, and the leader last. Scaling to zero replicas counts as stopping
+ * the whole cluster, and removes no member.
  */
 final class ScaleDown implements Duty {
   private static final System.Logger LOGGER = System.getLogger(ScaleDown.class.getName());

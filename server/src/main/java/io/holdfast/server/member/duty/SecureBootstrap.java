@@ -20,11 +20,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Creates root and enables authentication for {@code --initial-root-password-file}; see ADR 85.
+ * Creates the user root and enables authentication for {@code --initial-root-password-file}; see
+ * ADR 85.
  *
  * <p>The leader reads from the replicated state what remains to be done, so a new leader continues
- * after a crash. Its commands carry no user, so one that arrives after authentication is enabled
- * has no effect.
+ * after a crash. The commands are proposed anonymously. A delayed one that is applied after
+ * authentication is enabled therefore has no effect.
  *
  * <p>A restored backup may have authentication enabled already. The members then accept no clients
  * until each missing {@link Preparation}, such as enabling encryption, has run.

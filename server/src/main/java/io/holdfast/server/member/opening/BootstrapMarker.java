@@ -29,8 +29,9 @@ final class BootstrapMarker {
   }
 
   /**
-   * Creates the file, after the member's data is durable and before Raft runs. A failure is only
-   * logged: the file may be on a backup volume that all members share.
+   * Creates the marker file, after the member's data is durable and before Raft runs. A failure is
+   * only logged, because the file may be on a backup volume that all members share. A fault of that
+   * one volume would otherwise keep them all from starting.
    */
   static void write(MemberConfig config, Disk disk) {
     Optional<Path> file = BootstrapOptions.of(config).marker();

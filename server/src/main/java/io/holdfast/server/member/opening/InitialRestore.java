@@ -19,8 +19,8 @@ public final class InitialRestore {
 
   /**
    * Restores the backup if this member bootstraps a cluster and has not restored that file before.
-   * It never replaces data, and never restores twice, because the member would forget its votes and
-   * writes.
+   * It never replaces existing data. Nor does it restore the same file twice, because the member
+   * would then have forgotten the Raft votes and writes that it made since the first restore.
    */
   static void run(
       BootstrapOptions.Backup backup, MemberConfig config, MemberEnvironment environment) {

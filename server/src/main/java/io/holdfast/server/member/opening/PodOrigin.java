@@ -29,10 +29,13 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * How the pod of a StatefulSet becomes a member; see ADR 55. A pod with data restarts. One without
- * data generates a new ID and waits until a cluster lists it: it asks a running cluster to replace
- * the pod's former member with it, and pod 0 bootstraps a cluster once every other pod reports that
- * it is empty too. A pod that does not respond may have data, so it always prevents a bootstrap.
+ * Decides how the pod of a StatefulSet becomes a cluster member; see ADR 55.
+ *
+ * <p>A pod with data restarts its member. A pod without data generates a new member ID, and waits
+ * until a cluster has a member with that ID. If a cluster is running, the pod asks it to replace
+ * the pod's former member with the new one. Otherwise pod 0 bootstraps a cluster, once every other
+ * pod reports that it has no data either. A pod that does not respond may have data, so it always
+ * prevents a bootstrap.
  */
 final class PodOrigin {
   private static final System.Logger LOGGER = System.getLogger(PodOrigin.class.getName());
@@ -241,8 +244,9 @@ final class PodOrigin {
   }
 
   /**
-   * Refuses a bootstrap if the WAL archive has data of an earlier cluster. Pods that archive to S3
-   * keep the bootstrap marker file on their data volume, so it is lost together with the data.
+   * Refuses a bootstrap if the WAL archive has data of an earlier cluster. The bootstrap marker
+   * file normally shows that a cluster has run before. But pods that archive to S3 keep that file
+   * on their data volume, where it is lost together with the data.
    */
   private void requireUnusedArchive() throws NotYet {
     if (BootstrapOptions.of(config).marker().isEmpty() || config.archive().isEmpty()) {

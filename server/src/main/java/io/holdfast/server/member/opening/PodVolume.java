@@ -14,9 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Manages the files with which a pod takes a new member ID. The empty file {@code candidate-ID}
- * names the ID that the pod has asked to join with. It is deleted before Raft first runs, so an ID
- * found there has never voted. It is lost with the volume, so an empty volume always gets a new ID.
+ * Manages the files on a pod's data volume while the pod becomes a member with a new ID.
+ *
+ * <p>The name of the empty file {@code candidate-ID} contains the ID that the pod has asked to join
+ * with. The file is deleted before Raft first runs, so while it exists, that member has never
+ * voted. The file is lost with the volume, so a pod with an empty volume always gets a new ID.
  */
 final class PodVolume {
   private static final String PREFIX = "candidate-";
@@ -74,9 +76,10 @@ final class PodVolume {
   }
 
   /**
-   * Renames the directory {@code member} to {@code member.SUFFIX}, replacing any earlier one of
-   * that name. A WAL in a directory of its own is deleted first, so that a crash in between leaves
-   * the member's ID in place.
+   * Moves the member's data aside by renaming the directory {@code member} to
+   * {@code member.SUFFIX}, which replaces any earlier directory of that name. If the WAL is
+   * configured to be in a separate directory, its files are deleted before the rename. After a
+   * crash between the two steps, {@code member} is thus still there, and still has the member's ID.
    *
    * @return where the files are now
    */

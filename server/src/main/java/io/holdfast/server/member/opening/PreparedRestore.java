@@ -32,14 +32,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A restore that {@code holdfast cluster restore} has prepared in a folder for each host; see ADR
- * 94. Such a folder may be copied to an empty host twice, so the restore expires after an hour.
- * Until then, every member generates a new ID and waits for those of all others. A repeated restore
- * therefore creates a different cluster with higher revisions.
+ * A restore that {@code holdfast cluster restore} has prepared, by writing a folder that the
+ * operator copies to each host; see ADR 94.
  *
- * <p>From its highest bit, an ID has random bits, a hash of the member's settings, and the time
- * when it was generated. So all members can derive the same cluster ID and revision from the IDs
- * alone.
+ * <p>The same folder may be copied to an empty host again, which would repeat the restore. There
+ * are two safeguards. The restore expires after an hour. And in each restore, every member
+ * generates a new member ID and waits for the IDs of all others, so a repetition creates a
+ * different cluster with higher revisions.
+ *
+ * <p>A new ID consists of random bits (highest), a hash of the member's settings, and the time when
+ * it was generated (lowest). The cluster ID and the increase of the revision are derived from the
+ * IDs alone, so all members arrive at the same ones.
  */
 public final class PreparedRestore {
   private static final System.Logger LOGGER = System.getLogger(PreparedRestore.class.getName());
@@ -52,9 +55,10 @@ public final class PreparedRestore {
   private static final Duration VALIDITY = Duration.ofHours(1);
 
   /**
-   * How much the restored revision grows for each millisecond that the restore is delayed, so that
-   * repeating a restore gives a higher revision. This is faster than a cluster writes, but slow
-   * enough that a newly prepared restore still starts higher.
+   * How much the restored revision grows for each millisecond between preparing a restore and
+   * running it. The rate is higher than a cluster's write rate, so a repeated restore starts above
+   * the revisions that the first one has reached. It is low enough that a restore that is prepared
+   * later starts higher still.
    */
   private static final long REVISIONS_PER_MILLI = 100;
 
@@ -232,8 +236,9 @@ public final class PreparedRestore {
             .findFirst();
     if (self.isPresent()) {
       long id = self.get().memberId();
-      // Rebuild the initial member list from the configured members and their new IDs. The reported
-      // records also have names and client URLs, which the initial list lacks.
+      // Rebuild the initial member list, from which the cluster ID is derived. Take only the new
+      // IDs from the response: its records also have names and client URLs, which the initial list
+      // lacks.
       List<MemberRecord> founders = new ArrayList<>();
       for (MemberRecord planned : configured.founders()) {
         answer.members().stream()
@@ -285,8 +290,9 @@ public final class PreparedRestore {
   }
 
   /**
-   * Returns a hash of a member's restore settings, which becomes part of its new ID. It also covers
-   * the backup and the peer URLs, because the configured IDs are derived from those.
+   * Returns a hash of a member's restore settings, which becomes part of its new ID. The inputs are
+   * the revision bump, and the cluster ID and member ID that the configuration yields. Those two
+   * IDs are derived from the backup and the peer URLs, so the hash covers these as well.
    */
   private long hash(long configuredId) {
     return HASH_MASK

@@ -8,11 +8,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * The revision at which a restored cluster starts, so that it repeats none that clients have seen.
+ * Computes the revision at which a restored cluster starts, so that it never reuses a revision that
+ * clients have seen.
  *
- * <p>It is at least the microseconds since 2026. Those grow faster than any cluster's revision, so
- * a restore also goes beyond an earlier one of which it has no record. JavaScript represents them
- * exactly for 285 years.
+ * <p>That revision is at least the number of microseconds since the start of 2026. No cluster
+ * writes once per microsecond, so a restore also starts above the revisions of an earlier restored
+ * cluster, even without knowing about it. Such revisions fit exactly in a JavaScript number for 285
+ * years.
  */
 public final class RestoredRevision {
   public static final long USUAL_BUMP = 1_000_000_000;
@@ -36,10 +38,10 @@ public final class RestoredRevision {
   }
 
   /**
-   * Returns an upper bound for the revision of a cluster that was at {@code revision} at the time
-   * {@code then}. It adds one revision for every two microseconds since, which is faster than a
-   * cluster writes. It is slower than the clock that restored revisions normally follow, so that
-   * clock eventually catches up.
+   * Returns an upper bound for the current revision of a cluster that was at {@code revision} at
+   * the time {@code then}. It assumes one write every two microseconds, which is faster than a
+   * cluster writes. That is half the rate of the time-based minimum in {@link #bump}, so the
+   * minimum eventually overtakes this estimate.
    */
   public static long aged(long revision, Instant then, Instant now) {
     Instant since = then.isBefore(EPOCH) ? EPOCH : then;

@@ -17,15 +17,15 @@ import java.util.function.Supplier;
 
 /**
  * Makes requests wait until this member's state is recent enough to check them. Encryption, default
- * TTLs and quotas are decided before a write is logged, so a member first applies what the leader
- * has committed, unless it has done so under this leader within {@link #STATE_AGE_MAX}.
- * Thread-safe.
+ * TTLs and quotas are decided from this member's state, before a write is proposed to Raft. So the
+ * member first catches up: it applies all that the leader has committed. It skips that if it has
+ * caught up with the current leader within the last {@link #STATE_AGE_MAX}. Thread-safe.
  */
 public final class CatchUpGate {
   /**
    * How far this member's state may lag behind the leader's when it checks a write. All members
-   * must use the same value, because a change of tenants waits this long for members that do not
-   * respond.
+   * must use the same value. After changing tenants, for example, a member waits this long for
+   * members that do not respond, and then relies on them to catch up before their next write.
    */
   public static final Duration STATE_AGE_MAX = Duration.ofSeconds(2);
 
@@ -70,8 +70,9 @@ public final class CatchUpGate {
     this.causes = causes;
     this.executor = executor;
     this.confirmedNanos = new AtomicLong(member.nanoTime());
-    // A member publishes its client URLs once it has caught up with the leader, so they show that
-    // it has done so before. A member under repair starts without data, and must catch up again.
+    // Find out whether this member has caught up with the leader in an earlier run. It has if its
+    // membership record has client URLs, because it publishes them only after catching up. A member
+    // that is repairing corrupt data starts without data, and must catch up again.
     boolean published =
         member
             .applier()
@@ -119,8 +120,8 @@ public final class CatchUpGate {
    */
   void applied(long proposedNanos) {
     if (proposedNanos - confirmedNanos.get() >= REFRESH_NANOS / 2) {
-      // Run this as a later task, because the listeners that update the rules and quotas have not
-      // yet seen the entries that are being applied.
+      // Record this in a later task. The listeners that update the rules and quotas have not yet
+      // seen the entries that are being applied, so writes would be checked against old ones.
       member.node().execute(() -> caughtUpTo(proposedNanos));
     }
   }

@@ -14,8 +14,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Tracks long-lived heap use (the key index, leases and watchers). It shrinks the memory budget as
- * that grows, and refuses requests that would exceed its share. Thread-safe.
+ * Tracks the heap used by long-lived data: the key index, leases and watchers. The more they use,
+ * the smaller it makes the memory budget for requests. Once the key index has reached its heap
+ * limit, it refuses the writes that would add data. Thread-safe.
  */
 public final class HeapUse {
   private static final System.Logger LOG = System.getLogger(HeapUse.class.getName());
@@ -90,9 +91,11 @@ public final class HeapUse {
   }
 
   /**
-   * Whether the key index has reached its heap limit. The limit is an eighth higher right after a
-   * compaction, to allow one more write: keys deleted at the compacted revision stay in the index
-   * until the next compaction, which needs a newer revision.
+   * Whether the key index has reached its heap limit.
+   *
+   * <p>While the store is compacted up to its current revision, the limit is an eighth higher, to
+   * allow one more write. Keys that were deleted at the compacted revision stay in the index until
+   * the next compaction. That compaction needs a newer revision, which only a write can create.
    */
   public boolean isFull() {
     long limit = indexBytesMax();

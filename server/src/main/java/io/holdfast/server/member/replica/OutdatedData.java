@@ -18,8 +18,9 @@ public record OutdatedData(MemberConfig config, Disk disk, FatalHandler exit)
   public static final String MARKER = "member/outdated";
 
   /**
-   * Creates the handler, and deletes the {@link #MARKER} file with which an earlier run reported
-   * outdated data. This run may succeed, because the member may catch up under another leader.
+   * Creates the handler, and deletes any {@link #MARKER} file with which an earlier run reported
+   * outdated data. That report need not apply to this run, because the member may be able to catch
+   * up under another leader.
    */
   static OutdatedData atStart(MemberConfig config, Disk disk, FatalHandler exit) {
     Path marker = config.dataDirectory().resolve(MARKER);

@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * A small reserve of space for writes that must succeed while the store is full, such as those that
- * undo changes. Rollout aborts and the records of application starts each have their own share, so
- * that other writes cannot use it up. Thread-safe.
+ * A small reserve of storage space for writes that must succeed while the store is full, such as
+ * those that undo changes. It has three separate shares, so that one kind of write cannot use up
+ * the space of another. One is for urgent writes such as rollout aborts, one for the records of
+ * starting application instances, and one for the remaining writes. Thread-safe.
  */
 final class SpaceReserve {
   private static final long PART_BYTES = 1 << 20;

@@ -36,10 +36,11 @@ public final class WritePreview implements Refusals {
     private int findings;
 
     /**
-     * Creates the state for one preview request.
+     * Creates the state for one preview request. A client may split a preview into several
+     * requests.
      *
-     * @param usage the quota that the earlier requests of the same preview would use; it comes from
-     *     the client, and is not trusted
+     * @param usage how much of each quota the writes of the earlier requests would use; it comes
+     *     from the client, and is not trusted
      */
     public Series(AssumedWrites written, Map<String, Long> usage) {
       this.written = written;

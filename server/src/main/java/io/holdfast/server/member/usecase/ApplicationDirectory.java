@@ -41,9 +41,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The applications and their profiles at one revision, as far as one caller may know them. An
- * application needs no registration. Use it inside {@code ClientWork}, for one request. Not
- * thread-safe.
+ * Lists the applications and their profiles at one revision, as far as one caller may see them.
+ * Applications need not be registered, so they are also discovered from their keys, schemas and
+ * running instances. Use it inside {@code ClientWork}, for one request. Not thread-safe.
  */
 public final class ApplicationDirectory {
   private static final String APPROVAL_RULES = Assignment.ROLLOUTS + "approval/";
@@ -71,8 +71,8 @@ public final class ApplicationDirectory {
     /** The profile is in the application's {@link CreationRecord}. */
     CREATION,
     /**
-     * A role's permission or an approval rule names the profile's layer. That is the only trace of
-     * a profile that an earlier release has created.
+     * A role's permission or an approval rule names the profile's layer. Earlier releases stored no
+     * creation record, so this is the only trace of the profiles that they created.
      */
     PERMISSIONS,
     KEYS,
@@ -137,9 +137,9 @@ public final class ApplicationDirectory {
   }
 
   /**
-   * Returns the prefixes under which applications are usually stored: {@code config/}, the {@code
-   * config/} folders of tenants and of the ranges that the caller may read, and those in {@code
-   * recorded}.
+   * Returns the key prefixes under which applications are usually stored. These are
+   * {@code config/}, its equivalent for each tenant (such as {@code team-a/config/}) and for each
+   * key range that the caller may read, and the prefixes in {@code recorded}.
    */
   public List<String> usualRoots(Collection<Key> recorded) {
     Set<String> roots = new TreeSet<>(Set.of(Layer.DEFAULT_ROOT));
@@ -237,8 +237,10 @@ public final class ApplicationDirectory {
   }
 
   /**
-   * Returns the folders under the prefix {@code records + start}, with {@code records} removed from
-   * their names. It does not check the caller's permissions.
+   * Returns the layer prefixes, such as {@code config/shop/}, for which internal keys of one kind
+   * exist. Such a key consists of the prefix {@code records}, such as that of all schemas, followed
+   * by a layer prefix. Only layers that begin with {@code start} are returned. It does not check
+   * the caller's permissions.
    */
   private Stream<String> foldersAfter(String records, String start) {
     return KeySearch.folders(store, records + start).stream()
@@ -413,9 +415,10 @@ public final class ApplicationDirectory {
   }
 
   /**
-   * Returns the layers in {@code reach} whose change affects an application. A shared layer of one
-   * profile, such as {@code config/kafka,dev/}, is left out if the application's creation record or
-   * roles name its profiles, and that profile is not among them.
+   * Returns the layers in {@code reach} whose change affects an application. A shared layer of a
+   * profile that the application does not have is left out, such as {@code config/kafka,dev/} if it
+   * has only {@code prod}. If neither its creation record nor any role names a profile, the
+   * application may run with any profile, and no such layer is left out.
    *
    * @param place the application with its named shared layers, as {@link #resolve} returns it
    */

@@ -26,7 +26,8 @@ public interface ApplicationRecords {
   CompletionStage<Removal> remove(Caller caller, String application);
 
   /**
-   * Returns the prefixes of the feature's keys that continue with an application's prefix, as in
+   * Returns the key prefixes under which the feature stores keys by application. For example, it
+   * returns {@code holdfast/rollouts/alerts/} for keys under
    * {@code holdfast/rollouts/alerts/config/shop/}. The undo log records such keys as if they were
    * configuration, so a purge must remove those entries too.
    */

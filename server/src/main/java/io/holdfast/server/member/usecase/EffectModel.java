@@ -29,16 +29,17 @@ public interface EffectModel {
   }
 
   /**
-   * A summary of the properties that a change of an application's keys alters.
+   * A summary of how a change of an application's keys alters its properties.
    *
-   * @param digest a digest of their former and new values, before and after expanding references,
-   *     and of which of them come from a key with a lease; empty if none differs
+   * @param digest a hash over the altered properties, or empty if there are none. It covers their
+   *     old and new values, both before and after expanding references, and whether they come from
+   *     a key with a lease.
    * @param expiring the properties whose new value depends on a lease
    */
   record Difference(String digest, Set<String> expiring) {}
 
   /**
-   * Identifies the value that a change gives a property, or that the change removes it.
+   * A fingerprint of what a change does to one property: it sets a new value, or removes it.
    *
    * @param digest a digest of the profiles, the dialect and the value, before and after expanding
    *     references

@@ -9,11 +9,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Lets the instances of an application, which all present one password, share one bcrypt check.
+ * Caches password checks, so that the instances of an application, which all present the same
+ * password, share one bcrypt check. Thread-safe.
  *
  * <p>Only the latest password that was presented for a user is remembered, as a salted digest. Any
- * other password replaces it, even if the bcrypt queue is full, so an attacker cannot test guesses
- * against the cache without bcrypt. Unknown users are treated alike. Thread-safe.
+ * other password evicts it, even if that attempt is then refused because too many bcrypt checks are
+ * queued. So an attacker's first wrong guess removes the entry, and further guesses cannot be
+ * tested cheaply against the cache. Unknown user names are treated like known ones.
  */
 final class LatestPasswords {
   private static final int USERS_MAX = 10_000;

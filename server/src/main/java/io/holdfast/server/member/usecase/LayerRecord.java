@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The stored list of the named shared layers that one application uses. It is stored as JSON, so
- * the names of the components are a stored format.
+ * renaming a record component changes the stored format.
  *
  * @param uses the layers that it uses; later ones win
  * @param granted the layers on which its roles were given read permission, also those that it does

@@ -5,8 +5,8 @@ import io.holdfast.server.undo.UndoEntry;
 import java.util.List;
 
 /**
- * One change of an application's list of named shared layers. It is stored as JSON, so the names of
- * the components are a stored format.
+ * One change of an application's list of named shared layers. It is stored as JSON, so renaming a
+ * record component changes the stored format.
  *
  * @param author empty without authentication
  * @param approver empty if it needed no approval

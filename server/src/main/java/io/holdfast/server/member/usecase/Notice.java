@@ -47,7 +47,7 @@ public record Notice(
     Restarts restarts) {
   private static final int DOCUMENT_BYTES_MAX = 256 << 10;
 
-  /** Whether instances are known to run without the values that a rollout has stored. */
+  /** Whether instances still need a restart to use the values of a completed rollout. */
   public enum Restarts {
     NONE,
     /** The leader is restarting the instances. */
@@ -135,9 +135,9 @@ public record Notice(
   }
 
   /**
-   * Returns the names and values of the properties that one key sets. Properties without a value
-   * are left out: a line of a multi-line secret can be parsed as the name of one, and must not
-   * reach a webhook.
+   * Returns the names and values of the properties that one key sets. Properties with an empty
+   * value are left out, because they may not be properties at all. A line of a multi-line secret
+   * parses as a name without a value, and property names are sent to webhooks.
    */
   private static Set<Map.Entry<String, Octets>> entries(String path, Optional<Octets> value) {
     return value.stream()

@@ -21,8 +21,9 @@ public final class OtherMembers {
   private static final long FIRST_PAUSE_MILLIS = 10;
 
   /**
-   * How long to wait until every other member has either applied a change or must catch up before
-   * its next write. The extra tenth allows for clocks that run at different speeds.
+   * How long to wait for the other members to apply a change. A member that has not applied it by
+   * then lags by more than {@link CatchUpGate#STATE_AGE_MAX}, so it catches up before it accepts
+   * another write. The extra tenth allows for clocks that run at different speeds.
    */
   private static final long CONFIRMATION_NANOS_MAX = CatchUpGate.STATE_AGE_MAX.toNanos() * 11 / 10;
 
@@ -72,8 +73,9 @@ public final class OtherMembers {
   }
 
   /**
-   * Completes when every other member checks new writes against all that is committed now. Each has
-   * then either applied it, or lags so far that it must catch up before it accepts a write.
+   * Waits until no other member can check a new write against a state older than the current commit
+   * index. On completion, each member has either applied that index, or lags so far that it must
+   * catch up before it accepts a write.
    */
   public CompletionStage<Set<Long>> awaitCurrent() {
     return awaitApplied(member.node().status().commitIndex(), CONFIRMATION_NANOS_MAX);

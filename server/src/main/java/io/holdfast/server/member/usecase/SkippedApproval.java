@@ -7,9 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Who has skipped a required approval, and why. A history entry has it at the end of its origin
- * field, as in "approval skipped by alice", because clients of every release show that field. The
- * names of the components are a stored format.
+ * Who has skipped a required approval, and why. A history entry records this at the end of its
+ * free-text origin field, as in "approval skipped by alice", because clients of every release
+ * display that field. This record is stored too, so renaming a component changes the stored format.
  *
  * @param user empty without authentication
  * @param reason empty if the user has the privilege to skip approvals and gave no reason

@@ -38,9 +38,10 @@ public record UnknownProfiles(ApplicationDirectory directory) {
   private static final int NAME_CHARS_MAX = 100;
 
   /**
-   * A profile that a key names.
+   * A profile that is named in a key, such as {@code dev} in {@code config/shop,dev/port}.
    *
-   * @param start the prefix of all keys that name the profile in the same way
+   * @param start the part of the key up to where it names the profile, such as
+   *     {@code config/shop,dev/}
    */
   public record Use(ApplicationKeys application, String profile, String start) {}
 
@@ -75,9 +76,9 @@ public record UnknownProfiles(ApplicationDirectory directory) {
   }
 
   /**
-   * Returns the warnings about unknown profiles in a write. An application that was not created
-   * explicitly gets new profiles simply by being written to. Unless it has running instances, it is
-   * warned only about a name that resembles a known profile.
+   * Returns the warnings about unknown profiles in a write. Any unknown profile can get one if the
+   * application was created explicitly or has running instances. For other applications, writing a
+   * key is the normal way to add a profile, so only a name that resembles a known profile gets one.
    */
   public List<String> ofWrite(Stream<Use> uses) {
     return warnings(uses.map(one -> new Use(one.application, one.profile, "")), false);

@@ -108,7 +108,9 @@ public final class Exchange {
     page = new PageMemory(memory, pageBytesOfAll);
     writer = new PacedWriter(response(), context, memory);
     body = new RequestBody(request, memory, bodyBytesMax);
-    // Content types are user data here. The framework would reject some and rewrite the others.
+    // Save the Accept and Content-Type headers, and hide them from Quarkus REST. They can name the
+    // content type of a stored value, which the user chooses freely. The framework would reject
+    // some types and rewrite the others.
     accept = request.getHeader(HttpHeaders.ACCEPT);
     requestType = request.getHeader(HttpHeaders.CONTENT_TYPE);
     request.headers().remove(HttpHeaders.ACCEPT).remove(HttpHeaders.CONTENT_TYPE);

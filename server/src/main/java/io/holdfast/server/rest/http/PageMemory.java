@@ -28,8 +28,9 @@ public final class PageMemory {
   }
 
   /**
-   * Reserves memory for the page of results collected so far. The data must come from a gRPC
-   * response whose memory is still reserved.
+   * Reserves memory for the page of results collected so far. The reservation is made even if
+   * memory is short. So the new data must already be accounted for, as part of a gRPC response
+   * whose memory is still reserved.
    *
    * @return whether the page has to end: it is full, or memory is short
    */

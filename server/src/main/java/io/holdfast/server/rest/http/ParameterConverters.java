@@ -33,8 +33,9 @@ public class ParameterConverters implements ParamConverterProvider {
       @Override
       @SuppressWarnings("unchecked") // Class.cast does not accept a primitive type.
       public T fromString(String marked) {
-        // A value from the URL starts with VALUE_MARK. One without it is the parameter's default.
-        // That is not checked against @Min, because 0 can stand for an absent number.
+        // Address puts VALUE_MARK before each value from the URL, so a value without it is the
+        // parameter's default. A default is not checked against @Min, because it can be 0 to mean
+        // that the parameter is absent.
         return (T)
             (marked.startsWith(Address.VALUE_MARK)
                 ? convert(type, name, marked.substring(1), min, max)

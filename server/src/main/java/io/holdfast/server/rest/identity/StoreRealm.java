@@ -52,7 +52,10 @@ final class StoreRealm implements SecurityRealm {
     }
   }
 
-  /** Checks a password, blocking, and returns a token that the user's requests share. */
+  /**
+   * Checks a password, blocking, and returns a token for the gRPC calls of this HTTP request. The
+   * user's later requests get the same token while it is valid.
+   */
   static String signIn(String name, String password, Exchange exchange) {
     try {
       return DOMAIN
@@ -67,8 +70,9 @@ final class StoreRealm implements SecurityRealm {
   }
 
   /**
-   * Converts a failed sign-in to an error response. Even a timeout is not reported as an unknown
-   * outcome, because the operation that the client asked for was never started.
+   * Converts a failed sign-in to an error response. The response never says that a write may have
+   * been applied, even after a timeout, because the operation that the client asked for was never
+   * started.
    */
   private static Problem problemOf(Throwable failure) {
     if (Problem.isCausedBy(failure, EtcdError.TOKENS_ARE_ONLY_VERIFIED)) {

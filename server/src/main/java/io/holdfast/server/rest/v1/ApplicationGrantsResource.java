@@ -111,8 +111,8 @@ public class ApplicationGrantsResource {
   }
 
   /**
-   * Grants the missing permissions one at a time, because each change of a role rejects the calls
-   * that are in flight.
+   * Grants the permissions that the role lacks, one after the other. Concurrent grants would fail
+   * each other, because a change of a role rejects all calls in flight with AUTH_REVISION_OLD.
    */
   private CompletionStage<?> grantMissing(
       String role, ApplicationGrant grant, List<Permission> present) {

@@ -138,8 +138,9 @@ public class ChangesResource {
   }
 
   /**
-   * Collects the events of a watch response, and returns whether the replayed revisions may have
-   * more. A response without events means that the watcher has caught up.
+   * Collects the events of a watch response, and returns whether to wait for another response. It
+   * returns false once an event is past the requested revisions, or if the response has no events,
+   * which means that the watcher has caught up.
    */
   private boolean take(WatchResponse message) {
     for (Event event : message.getEventsList()) {

@@ -31,9 +31,10 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /**
- * Computes the extra writes that a copy, restore or creation of keys needs for applications to read
- * the intended properties. For example, another key that spells the same property differently must
- * be deleted. Neither the request nor the response contains a value.
+ * Tells a client that is about to copy, restore or create keys which further writes it needs, so
+ * that applications then read the intended properties. For example, an existing key that sets the
+ * same property under another spelling must be deleted. Neither the request nor the response
+ * contains a value.
  */
 @Path("/layer-update")
 @RequestScoped
@@ -175,9 +176,9 @@ public class LayerUpdateResource {
   }
 
   /**
-   * Whether keys are copied or moved within one layer. If so, and two keys set the same property,
-   * the one with the later revision still wins. Keys copied from another layer always override the
-   * stored ones.
+   * Whether the source and the target of a copy or move are in the same layer. This decides which
+   * key wins if a copied key and an existing one set the same property. Within one layer, the key
+   * with the later revision keeps winning. A key copied from another layer always wins.
    */
   private static boolean staysInLayer(LayerWrite write, Layers layers) {
     Optional<String> layer = layers.prefixOf(write.target);

@@ -66,8 +66,9 @@ record MaskedExport(Exchange exchange, SortedMap<Octets, StoredValue> stored) {
   }
 
   /**
-   * Whether the file marks {@code name} as secret in the other notation for lists, such as {@code
-   * hosts[0]} for {@code hosts}, or the reverse.
+   * Whether {@code name} is a list or list element that the file has as a secret in the other
+   * notation. That is so if the name is {@code hosts} and {@code hosts[0]} is secret, or if the
+   * name is {@code hosts[0]} and {@code hosts} is secret.
    */
   private static boolean isList(Secrecy file, String name) {
     return file.properties().contains(name + "[0]")

@@ -63,9 +63,10 @@ final class PropertySearch {
     if (document.isEmpty()) {
       return List.of();
     }
-    // A property's full name is the prefix from the document's key, followed by the entry's name.
-    // Keep only an end of that prefix that is shorter than the search text, so that a match in the
-    // key alone does not list every entry.
+    // A property's full name is a prefix that comes from the document's key, followed by the
+    // entry's name, and a match may span both. A match within the prefix alone would list every
+    // entry. To rule that out, keep only the prefix's last characters, one fewer than the search
+    // text has.
     String prefix = relaxed(document.get().prefix());
     String start = prefix.substring(Math.max(0, prefix.length() - wanted.length() + 1));
     try {

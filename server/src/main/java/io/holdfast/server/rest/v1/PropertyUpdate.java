@@ -195,7 +195,10 @@ public final class PropertyUpdate {
     return isPath ? name : PropertyName.toPath(name, true).orElse(name);
   }
 
-  /** Returns the layer's keys that set a property outside documents, highest precedence first. */
+  /**
+   * Returns the layer's keys that set a property as a plain value, highest precedence first. Keys
+   * that hold a whole document, such as a YAML file, are left out.
+   */
   private Stream<String> plainKeys(String name) {
     return sources(name)
         .filter(one -> one.getLayer().equals(layer) && !one.getInDocument())
