@@ -44,7 +44,10 @@ public final class RolloutJson {
    */
   private static final int FORMAT_WITH_OPTIONS = 2;
 
-  /** The format number of a record whose rollout has the leader restart instances. */
+  /**
+   * The format number of a record whose rollout restarts instances automatically: the leader asks
+   * them to exit.
+   */
   private static final int FORMAT_WITH_EXITS = 3;
 
   /**
@@ -273,7 +276,10 @@ public final class RolloutJson {
     }
   }
 
-  /** Whether a report has text that the application wrote, such as the message of an exception. */
+  /**
+   * Whether an instance's status report could contain a configuration value. It could if it has
+   * free text from the application, such as an exception's message, or is not valid JSON.
+   */
   public static boolean mayQuoteValues(KeyValue report) {
     try {
       JsonNode tree = JSON.readTree(report.value());

@@ -22,21 +22,23 @@ public final class RolloutKeys {
   public static final char SCOPE_MARK = '~';
 
   /**
-   * The prefix of the keys that mark rollouts in progress. Each target, such as {@code
-   * config/shop/}, has one key, which holds the name of one such rollout. Each start and end of a
-   * rollout rewrites the key.
+   * The prefix of the keys that mark rollouts in progress. There is one key for each target (the
+   * key prefix that a rollout changes, such as {@code config/shop/}). It holds the name of one of
+   * the target's rollouts in progress, and is rewritten whenever one starts or ends.
    */
   public static final String ACTIVE = PREFIX + "active/";
 
   /**
-   * An empty key that a rollout rewrites when it stops waiting for other rollouts and begins its
-   * restarts. The transaction compares the key's revision, so no two rollouts begin at once.
+   * A key without a value that keeps two queued rollouts from beginning to restart instances at the
+   * same moment. The transaction that takes a rollout out of the queue rewrites this key, and fails
+   * if another transaction has rewritten it first.
    */
   public static final Key DEQUEUED = Key.of(PREFIX + "dequeued");
 
   /**
-   * The prefix of the approval rules. Each key continues with the protected prefix, and holds the
-   * approver's role.
+   * The prefix of the keys that store approval rules. A rule's key is this prefix followed by the
+   * prefix that the rule protects, such as {@code config/shop,prod/}. Its value is the role that an
+   * approver needs.
    */
   public static final String APPROVAL = PREFIX + "approval/";
 

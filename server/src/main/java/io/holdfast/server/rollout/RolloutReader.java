@@ -110,8 +110,9 @@ public record RolloutReader(StoreView view) {
   }
 
   /**
-   * Returns the content type in a companion key, or no bytes unless that key was written in the
-   * same revision as the value.
+   * Returns a value's content type, which is stored in the separate key {@code type}. The type is
+   * valid only if it was written in the same revision as the value; otherwise the result is an
+   * empty array.
    */
   private static byte[] currentType(Optional<KeyValue> type, long modRevision) {
     return type.filter(one -> one.modRevision() == modRevision)
@@ -213,14 +214,17 @@ public record RolloutReader(StoreView view) {
         .anyMatch(folder -> count(KeyRange.prefix(RolloutKeys.INSTANCES + folder)) > 0);
   }
 
-  /** Returns the application with its named shared layers. */
+  /**
+   * Returns a copy of {@code application} that lists the shared layers that it uses, such as {@code
+   * config/db/}.
+   */
   public ApplicationKeys resolve(ApplicationKeys application) {
     return new NamedLayers(view).resolve(application);
   }
 
   /**
-   * Returns the rollout with an updated list of the applications that its changed layers are shared
-   * with.
+   * Returns a copy of the rollout that lists the applications which now use a changed layer as a
+   * shared layer.
    */
   public Rollout withUsers(Rollout rollout) {
     NamedLayers named = new NamedLayers(view);
@@ -357,8 +361,9 @@ public record RolloutReader(StoreView view) {
 
   /**
    * Returns the IDs of the instances that need a restart to get the stored values after a rollout
-   * has ended. After a revert, this includes instances that were starting at the time: they had
-   * read the former values, but had no ID yet that could be recorded.
+   * has ended. For a revert with restarts, it adds the instances that were still starting when the
+   * revert was written. They had already read the old values, but the revert could not record them
+   * because they had no ID yet.
    */
   public Set<String> outdatedBy(Rollout rollout, List<Instance> reporting) {
     Set<String> ids = new HashSet<>(outdatedBy(rollout));
@@ -389,8 +394,8 @@ public record RolloutReader(StoreView view) {
   }
 
   /**
-   * Visits the keys under {@code prefix} that belong to the instances of the applications in {@code
-   * reach}.
+   * Visits the per-instance keys under {@code prefix}, such as status reports, of the applications
+   * that a rollout affects. {@code reach} lists those applications.
    */
   private void forEach(Reach reach, String prefix, Consumer<KeyValue> visitor) {
     reach.readers().forEach(folder -> forEach(prefix + folder, visitor));

@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Identifies the instances, by application and profiles, that share the values of their last
- * successful start. It names the keys that record those starts:
+ * Identifies a group of instances with the same application and profiles. The store saves the
+ * values of the group's last successful start, so that an instance that cannot start can fall back
+ * to them. This record builds the names of the keys for that:
  *
  * <pre>
  * holdfast/rollouts/data/starts/records/SCOPE VERSION

@@ -41,8 +41,8 @@ public final class Transaction {
   }
 
   /**
-   * Adds a precondition to the transaction. Unlike a revision comparison on a range, it also fails
-   * if a key of the range was deleted.
+   * Adds a precondition, such as that a key range is unchanged. A precondition also detects that a
+   * key in the range was deleted, which an etcd revision comparison on the range does not.
    */
   public Transaction onlyIf(Precondition more) {
     precondition = precondition.and(more);

@@ -122,8 +122,9 @@ final class ApplicationCheck {
    */
   List<Finding> of(SortedWrite write, boolean shared, boolean allWarnings) {
     Set<String> named = WorkMeter.part(() -> profilesIn(write.under(place.prefixes())));
-    // A write to these shared layers can make a value invalid under a profile for which no schema
-    // is published yet.
+    // A write to a shared layer, such as config/application,prod/ or config/db/, can make a value
+    // invalid under a profile that has no schema yet. So also check each profile for which the
+    // application has a layer of its own.
     List<String> wide = new ArrayList<>(List.of(place.shared().profilesPrefix()));
     place.named().forEach(layer -> wide.addAll(layer.ownPrefixes()));
     if (!place.isShared() && !write.under(wide).isEmpty()) {
@@ -296,8 +297,9 @@ final class ApplicationCheck {
       SortedMap<Octets, StoredValue> after = state.after(write).values();
       Application stored = layersOf(before, unread);
       for (String layer : included) {
-        // Parse the layer's documents now. They stay in memory, but Limit.attempt below would stop
-        // counting their memory when it returns.
+        // Parse the layer's documents before Limit.attempt below. The parsed documents stay in
+        // memory, but memory that is allocated inside Limit.attempt is no longer counted once it
+        // returns.
         stored.dependenciesOf(layer);
         // Cache the layer's index only if the values are those of the store's revision. In a
         // preview they can include writes that are not stored yet.

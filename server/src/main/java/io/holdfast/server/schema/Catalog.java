@@ -217,8 +217,8 @@ public final class Catalog {
 
   /**
    * Returns the schemas to check, by list of active profiles. Each schema is checked under the
-   * profiles that it was published with. The newest schema is also checked under those profiles in
-   * {@code further} for which none was published.
+   * profiles that it was published with. A profile in {@code further} that has no schema of its own
+   * is checked against the newest schema.
    */
   Map<List<String>, List<StoredSchema>> environments(Collection<String> further) {
     Map<List<String>, List<StoredSchema>> environments = new LinkedHashMap<>();

@@ -294,8 +294,8 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
   private List<Finding> check(JsonSchemaRule rule, Octets key, List<Command.Put> puts) {
     KeyState state = KeyState.read(viewer.restrict(store), key);
     StoredValue before = state.values().get(key);
-    // Deletes can be ignored: a transaction cannot delete a key that it puts, and a put discards
-    // the key's old content type anyway.
+    // Compute the new value from the puts alone. The write's deletes do not matter: a transaction
+    // cannot delete a key that it puts, and a put discards the key's old content type anyway.
     StoredValue after = state.after(new Write(puts, List.of())).values().get(key);
     return after == null || (before != null && before.sameAs(after))
         ? List.of()

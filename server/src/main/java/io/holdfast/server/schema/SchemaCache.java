@@ -219,8 +219,8 @@ public final class SchemaCache {
 
   private SecretReferences references(
       StoreView store, ApplicationKeys place, Function<ApplicationKeys, SecretRule> rules) {
-    // Other entries of this cache are keyed by a root prefix, such as config/. Those end with a
-    // slash, so they cannot collide with this key.
+    // The "secrets" cache also has entries whose key is a root prefix, such as config/. The "${}"
+    // in this key keeps it distinct from those: they end with a slash, and this key does not.
     String key = place.target() + "${}" + String.join(",", place.uses());
     Cached<Predicate<String>> known = secrets.getIfPresent(key);
     long since = known == null ? 0 : known.revision;

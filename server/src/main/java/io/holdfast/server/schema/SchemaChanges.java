@@ -57,8 +57,9 @@ final class SchemaChanges {
                     .ifPresent(this::checkProfiles));
     for (KeyRange deleted : write.deletes()) {
       if (Catalog.KEYS.containsAll(deleted)) {
-        // Require access to a deleted schema's profiles only if it is in effect. Instances with an
-        // earlier client library delete outdated schemas of all profiles, and must not fail.
+        // Deleting a schema requires permission on its profiles only if the schema is in effect.
+        // Earlier client libraries delete the outdated schemas of all profiles, including those
+        // that their user may not read, and that must keep working.
         Catalog.forEachName(
             check.store(),
             deleted,

@@ -40,7 +40,8 @@ public final class SchemaIndex {
   private static final long LOOKUP_STEPS = 100;
 
   /**
-   * The targets (keys or prefixes) that have schemas, by each key prefix that those schemas check.
+   * Finds the schemas that apply to a key. It maps each checked key prefix to the targets (the keys
+   * or prefixes that schemas are registered for) whose schemas check it.
    */
   private final PrefixIndex<String> byPrefix = new PrefixIndex<>();
 
@@ -48,8 +49,8 @@ public final class SchemaIndex {
   private final Map<String, Set<String>> byTarget = new ConcurrentHashMap<>();
 
   /**
-   * The revision of the last change, by the hash of a prefix. A collision only causes an
-   * unnecessary full check.
+   * For each key prefix, the revision of the last write that invalidated its cached data. The array
+   * is indexed by the prefix's hash; a collision only causes an unnecessary full check.
    */
   private final AtomicLongArray changes = new AtomicLongArray(SLOTS);
 

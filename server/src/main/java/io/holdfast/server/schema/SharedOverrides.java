@@ -12,9 +12,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds properties for which a Spring Cloud Config client can get a shared layer's value that the
- * Holdfast libraries override. In Config Server's protocol, any layer with a profile wins over any
- * layer without one. Among equals, the name that the client lists later wins, and that can be a
+ * Finds the properties for which a Spring Cloud Config client can get a different value than the
+ * Holdfast libraries, because it ranks a shared layer higher.
+ *
+ * <p>In Config Server's protocol, any layer with a profile wins over any layer without one, so
+ * {@code config/kafka,prod/} wins over the application's own {@code config/orders/}. If both layers
+ * or neither have a profile, the name that the client lists later wins, which can also be the
  * shared layer.
  */
 final class SharedOverrides {

@@ -32,7 +32,8 @@ final class SharedSections {
   }
 
   /**
-   * One cached schema's use of the shared copies of framework settings.
+   * Records which deduplicated sections (the settings of one framework extension) a cached schema
+   * uses, so that they can be released with it.
    *
    * @param ownBytes the heap size of its sections that are not shared with other schemas
    * @param release to be called when the schema leaves the cache

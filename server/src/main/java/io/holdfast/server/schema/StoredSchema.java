@@ -62,9 +62,10 @@ public record StoredSchema(
   }
 
   /**
-   * Returns the lists of profiles that the schema applies to. The first is the one that it was
-   * published with, which selects layers. The second is the application framework's own list of
-   * active profiles, which is returned only if it includes all of the first.
+   * Returns one or two lists of profiles that the schema applies to. The first is the list that it
+   * was published with, which selects layers such as {@code config/shop,prod/}. The second is the
+   * application's own list, which selects names such as {@code %prod.port}. It is included only if
+   * it contains all profiles of the first.
    */
   List<List<String>> profileLists() {
     List<String> selecting = about.map(About::runtimeProfiles).orElse(List.of());

@@ -226,8 +226,9 @@ record StoredSecrets(MemberContext member, SchemaCache cache) implements SecretS
     }
 
     /**
-     * Finds the layer of a key under a custom root prefix. A parent folder is taken to be an
-     * application if secrets are declared for it.
+     * Finds the layer of a key that is not under the default prefix {@code config/}. It tries the
+     * key's parent prefixes, shortest first, and takes the first that belongs to an application
+     * with declared secrets.
      */
     private Optional<Layer> declaredLayerOf(String key) {
       int end = 0;

@@ -34,9 +34,11 @@ final class Succession {
   }
 
   /**
-   * Returns the schema of the application's previous version, or empty if there is none or it is
-   * still in effect. Older schemas of the current version are used only as a fallback: one version
-   * has several if its deployments set different environment variables.
+   * Returns the newest schema of an earlier application version, or empty if there is none or it is
+   * still in effect.
+   *
+   * <p>If no earlier version has a schema, the second newest schema of the current version is used.
+   * One version has several schemas if its deployments set different environment variables.
    */
   Optional<StoredSchema> previous() {
     return deployed.stream()

@@ -129,8 +129,9 @@ public final class Viewer {
   }
 
   /**
-   * Looks up each layer in {@code cache}. Returns empty if a layer of which the caller may read any
-   * key is not cached, or is rejected by {@code admitted}.
+   * Returns the entries that {@code cache} has for the layers, or empty if a needed one is missing.
+   * A layer is needed if the caller may read any of its keys. A layer that {@code admitted} rejects
+   * counts as not cached.
    */
   <T> Optional<List<T>> cached(
       List<String> layers, Predicate<String> admitted, Function<String, Optional<T>> cache) {

@@ -185,9 +185,11 @@ public class AlertsResource {
   }
 
   /**
-   * Records alerts, and returns the fingerprints of those that must abort nothing, because the
-   * rollouts in progress were started despite them. An alert without a fingerprint is not recorded:
-   * it comes from a script, which would never resolve it.
+   * Records alerts, and returns the fingerprints of the ignored ones. An alert is ignored, and
+   * aborts nothing, if the rollouts in progress were started despite it.
+   *
+   * <p>An alert without a fingerprint is not recorded. It comes from a script instead of
+   * Alertmanager, and the script would never report it as resolved.
    */
   private CompletionStage<Set<String>> record(String layer, List<Alert> alerts, long ttl) {
     AlertReportRequest.Builder request =
@@ -211,8 +213,8 @@ public class AlertsResource {
         .handle(
             (done, failure) -> {
               List<FiringAlert> stored = failure == null ? done.getAlertsList() : List.of();
-              // Ignore a 4xx failure to record the alerts, because the user may still be allowed to
-              // abort the rollouts.
+              // Report only 5xx failures. A 4xx is ignored, because a user who may not record
+              // alerts may still be allowed to abort the rollouts.
               Optional.ofNullable(failure)
                   .map(exchange::problem)
                   .filter(problem -> problem.status() >= SERVER_ERROR)

@@ -123,8 +123,8 @@ public class PreviewResource {
       required = true,
       content = @Content(schema = @Schema(implementation = Request.class)))
   public CompletionStage<Preview> preview(byte[] body) {
-    // Pass half the body's size. Exchange.work reserves a multiple of it for parsing configuration
-    // files, and this JSON needs less.
+    // Exchange.work reserves memory for a multiple of the size that it is given. That factor is
+    // meant for parsing configuration files. This JSON needs less, so pass half the body's size.
     return exchange
         .work(body == null ? 0 : body.length / 2, () -> message(read(body)))
         .thenCompose(request -> exchange.call(PreviewsGrpc.getPreviewMethod(), request))
@@ -207,8 +207,8 @@ public class PreviewResource {
   }
 
   private static Preview result(PreviewResponse response) {
-    // The property changes come in pages, and any page may show that a key holds a secret. If there
-    // are further pages, treat all keys as secret.
+    // This response has only one page of the property changes. A later page could show that a key
+    // holds a secret, so if there are more pages, treat all keys as secret.
     boolean partial = !response.getPlan().getNext().isEmpty();
     return new Preview(
         response.getHeader().getRevision(),

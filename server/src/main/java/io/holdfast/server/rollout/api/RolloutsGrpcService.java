@@ -65,8 +65,9 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
 
   static Requester requester() {
     Context call = Context.current();
-    // The REST API does not cancel its calls, so a closed memory reservation also means that the
-    // client has gone.
+    // Detect that the client has disconnected. A gRPC call is then cancelled. A call made by the
+    // REST API is never cancelled, so also check whether the memory reserved for its response has
+    // been released.
     Optional<Reservation> memory = CallMemory.ofResponse().map(ResponseMemory::reservation);
     return new Requester(
         caller(),

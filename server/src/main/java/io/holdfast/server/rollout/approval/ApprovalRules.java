@@ -33,8 +33,9 @@ public final class ApprovalRules {
   private final List<ApplicationKeys> applications;
 
   /**
-   * The results of {@link #resolve}. An application maps to a copy with its list of named shared
-   * layers, and such a layer maps to a copy that is marked as shared.
+   * The lookup table of {@link #resolve}. If the application {@code shop} uses the shared layer
+   * {@code db}, the entry for {@code shop} lists {@code db}, and the entry for {@code db} is marked
+   * as being used by another application.
    */
   private final Map<ApplicationKeys, ApplicationKeys> resolved = new HashMap<>();
 
@@ -110,9 +111,9 @@ public final class ApprovalRules {
   }
 
   /**
-   * Returns where to look for approved rollouts in progress that a write of these keys could
-   * affect, as ranges under {@link RolloutKeys#ACTIVE}. The result is empty if no approval rule
-   * concerns an application that reads the keys.
+   * Returns the key ranges to read in order to find the approved rollouts in progress that a write
+   * could affect. The ranges are under {@link RolloutKeys#ACTIVE}, where rollouts in progress are
+   * marked. The result is empty if no application that reads the written keys has an approval rule.
    */
   public Set<KeyRange> activeKeysNear(Stream<KeyRange> written) {
     Set<String> targets = new LinkedHashSet<>();
@@ -132,7 +133,8 @@ public final class ApprovalRules {
     Set<KeyRange> ranges = new LinkedHashSet<>();
     for (String target : targets) {
       ranges.add(KeyRange.prefix(RolloutKeys.ACTIVE + target));
-      // A draft can also have a folder above the application as its target.
+      // Also look for rollouts of each parent prefix, such as config/ for config/shop/, because
+      // they can change the application's keys too.
       for (int end = target.indexOf('/');
           end >= 0 && end < target.length() - 1;
           end = target.indexOf('/', end + 1)) {
@@ -174,7 +176,10 @@ public final class ApprovalRules {
         .toList();
   }
 
-  /** Returns the rules on an application's keys, or on a folder above them. */
+  /**
+   * Returns the approval rules on an application's keys, or on a parent prefix such as {@code
+   * config/}.
+   */
   List<ApprovalRule> concerning(ApplicationKeys place) {
     KeyRange base = KeyRange.prefix(place.target());
     return Stream.concat(
@@ -203,7 +208,10 @@ public final class ApprovalRules {
         .anyMatch(one -> one.placeOf(key).flatMap(one::inheritable).isPresent());
   }
 
-  /** Returns the key that a content type's key belongs to, or any other key unchanged. */
+  /**
+   * Maps a key that stores another key's content type to that other key. Any other key is returned
+   * unchanged.
+   */
   public static Key ownerOf(byte[] key) {
     return Key.of(CompanionKey.owner(key).orElse(key));
   }

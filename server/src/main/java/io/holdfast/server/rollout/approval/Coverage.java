@@ -53,8 +53,8 @@ public final class Coverage {
   private Function<String, List<Change>> temporary = layer -> List.of();
 
   /**
-   * Creates an empty result. If {@code store} is empty, each changed key is checked without regard
-   * to the application's other keys.
+   * Creates an object to which no changes have been added yet. If {@code store} is empty, each
+   * changed key is checked on its own, without reading the application's other keys.
    */
   public Coverage(ApprovalRules rules, Optional<RolloutReader> store, Predicate<Key> readable) {
     this.rules = rules;
@@ -63,9 +63,11 @@ public final class Coverage {
   }
 
   /**
-   * Sets the function that returns a layer's temporary changes. A base layer change needs no
-   * approval if the protected profile overrides the property. A temporary override gives no such
-   * exemption, because it will be undone.
+   * Sets the function that returns a layer's temporary changes, which are undone at a deadline.
+   *
+   * <p>A change in the base layer normally needs no approval if the profile under the approval rule
+   * overrides the property. If that override is only temporary, the base value takes effect later,
+   * so the change does need approval.
    */
   Coverage despite(Function<String, List<Change>> temporaryByLayer) {
     temporary = temporaryByLayer;
@@ -86,9 +88,9 @@ public final class Coverage {
   }
 
   /**
-   * Adds the approval rules that apply to a draft's changes. A profile's rule applies to a change
-   * in the base layer even if the profile overrides the property, because that override could be
-   * deleted while instances run the draft.
+   * Adds the approval rules that apply to a draft's changes. A rule on {@code prod} applies to a
+   * change in the base layer even if {@code prod} overrides the property. The override could be
+   * deleted during the rollout, and the draft's value would then take effect.
    */
   public Coverage addAll(List<Change> changes) {
     countsOverrides = false;

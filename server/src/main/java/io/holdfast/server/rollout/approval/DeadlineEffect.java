@@ -28,14 +28,21 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Checks that a write does not let the deadline of a temporary change bypass an approval rule. For
- * example, the write could change a base layer value that a temporary change hides. The deadline
- * would then put that value into effect without approval.
+ * Checks that a write cannot bypass an approval rule by way of a temporary change, which is undone
+ * automatically at its deadline. For example, a temporary change sets a property in {@code prod},
+ * and the write changes the same property in the base layer. The new base value is hidden for now,
+ * but would take effect in {@code prod} at the deadline, without approval.
  *
- * <p>After the write, undoing the temporary changes may give a protected profile only values that
- * it has at that point, or had or could get before the write. The deadlines must also still restore
- * each temporary value that the write leaves as it is. Every combination of deadlines is checked,
- * because each can be cancelled, delayed or reverted early.
+ * <p>For each profile under an approval rule, a write must meet two conditions:
+ *
+ * <ul>
+ *   <li>If a deadline changes a property after the write, the new value must be one that the
+ *       property had before the write, or that a deadline would have given it without the write.
+ *   <li>If the write leaves a temporary value as it is, the deadlines must still undo that value.
+ * </ul>
+ *
+ * <p>Every combination of deadlines is checked, because each can be cancelled, delayed or reverted
+ * early.
  *
  * <p>Use it inside {@link EffectModel#withinLimits}. Not thread-safe.
  */
@@ -214,14 +221,17 @@ public final class DeadlineEffect {
 
   /**
    * Returns which profiles to validate against the schemas when a temporary change is undone. The
-   * predicate takes an application's prefix and its active profiles. If the change affects a
-   * profile under an approval rule, the application's other profiles are not validated. Otherwise
-   * anybody who edits those could block the undo with an invalid value.
+   * predicate takes an application's prefix and its active profiles.
+   *
+   * <p>If the change affects a profile under an approval rule, such as {@code prod}, the
+   * application's unprotected profiles are not validated. Otherwise anybody who may edit {@code
+   * dev} could block the undo in {@code prod} by storing an invalid value.
    */
   public static BiPredicate<String, List<String>> checkedProfiles(
       Rollout done, List<Change> restore, ApprovalRules rules) {
-    // The last argument finds the applications under a rule on an enclosing folder. They can be
-    // omitted here, because such a rule protects all their profiles.
+    // The last argument would list the applications that a rule on a parent prefix, such as
+    // config/, protects. It can return none: all their profiles are protected, so all are
+    // validated, just as for an application that is not in this list.
     List<ProtectedProfiles> reached =
         ProtectedProfiles.reading(done.place(), restore, rules, root -> Set.of()).stream()
             .filter(one -> changesAny(restore, one.layersOf(one.ownLists().stream())))

@@ -57,8 +57,9 @@ public final class DocumentWrite {
     final List<TypedPut> puts = new ArrayList<>();
 
     /**
-     * The content types that other branches of the transaction may give the key, each reduced to
-     * its syntax, verbatim text or none.
+     * The content types that the key may get from any branch of the transaction, starting with "no
+     * type". Only three cases are distinguished: a document format such as YAML, text that is never
+     * parsed, and no type.
      */
     final Set<Octets> types = new HashSet<>(Set.of(NO_TYPE));
 

@@ -31,8 +31,11 @@ import java.util.stream.Collectors;
 
 /**
  * The effect of a draft: the property values that it changes in the profiles under an approval
- * rule, at one revision of the store. If the layers are too large to compute that, their keys'
- * revisions are compared instead, so that any write to them counts as a different effect.
+ * rule, at one revision of the store. It is used to detect that a draft no longer does what was
+ * approved.
+ *
+ * <p>If the layers are too large to compute the property values, the revisions of their keys are
+ * compared instead. Any write to those layers then counts as altering the effect.
  */
 public final class DraftEffect {
   /**
@@ -91,8 +94,9 @@ public final class DraftEffect {
   }
 
   /**
-   * Gives the changes the highest revision, because the later of two documents wins, and a draft is
-   * later than all stored keys.
+   * Converts a draft's changes to writes with the highest possible revision. If two documents set
+   * the same property, the one written later wins, and a draft will be written after all stored
+   * keys.
    */
   private static Map<Octets, Optional<StoredValue>> asLatest(List<Change> changes) {
     Map<Octets, Optional<StoredValue>> writes = Change.asWrites(changes);

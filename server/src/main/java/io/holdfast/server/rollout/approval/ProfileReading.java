@@ -21,8 +21,9 @@ import java.util.Set;
 record ProfileReading(Set<List<String>> lists, Set<KeyRange> layers, List<State> states) {
 
   /**
-   * Reads the layers that the protected profiles use. A key can name a further combination of
-   * profiles, so it repeats the read until no more layers are needed.
+   * Reads the layers of the profiles that are under an approval rule. A key can name a combination
+   * of profiles, as in {@code %eu.%prod.host}, which may need more layers. So the read is repeated
+   * until no new layer turns up.
    *
    * @param changes changes that are not stored yet, whose keys can name profiles too
    */

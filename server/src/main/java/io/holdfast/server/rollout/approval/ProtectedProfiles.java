@@ -70,7 +70,8 @@ record ProtectedProfiles(ApplicationKeys place, Set<String> profiles) {
 
   /**
    * Returns the other applications that read {@code place} as a shared layer and are under an
-   * approval rule: their own, or one of {@code rules} on a folder above them.
+   * approval rule. That is either a rule on the application itself, or one of {@code rules} on a
+   * parent prefix such as {@code config/}.
    */
   private static List<ApplicationKeys> readersOf(
       ApplicationKeys place,
@@ -90,8 +91,9 @@ record ProtectedProfiles(ApplicationKeys place, Set<String> profiles) {
   }
 
   /**
-   * Returns the applications that a draft changes. They can differ from its target, which may be a
-   * folder such as {@code config/} or {@code config/shop/mail/}.
+   * Returns the applications that a draft changes. The draft's target prefix alone does not tell:
+   * it can cover many applications, like {@code config/}, or only part of one, like {@code
+   * config/shop/mail/}.
    */
   private static Set<ApplicationKeys> placesOf(
       ApplicationKeys target, List<Change> changes, List<ApprovalRule> covering) {

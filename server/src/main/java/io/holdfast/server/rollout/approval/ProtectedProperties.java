@@ -58,9 +58,10 @@ record ProtectedProperties(
   record Place(String layer, String profile, String path) {}
 
   /**
-   * Returns each way to read a rule's prefix as an application and a property name. The store does
-   * not know under which prefix applications are kept, so any folder in it may be the application's
-   * layer.
+   * Returns every way to split a rule's prefix into an application and a property name. The store
+   * does not know under which prefix applications are kept, so there can be several. For example,
+   * {@code apps/shop/} can mean all properties of the application {@code shop}, or the properties
+   * {@code shop.*} of the application {@code apps}.
    */
   static List<ProtectedProperties> of(ApprovalRule rule) {
     String prefix = rule.prefix();
@@ -68,8 +69,8 @@ record ProtectedProperties(
     int start = prefix.startsWith(Layer.DEFAULT_ROOT) ? Layer.DEFAULT_ROOT.length() : 0;
     while (start < prefix.length() && !ProfileNames.isMarked(prefix.substring(start))) {
       int end = prefix.indexOf('/', start);
-      // A folder has no property name, so append a dummy key "x", convert that, and remove the ".x"
-      // below.
+      // Convert the rest of the prefix, such as "mail/", to a property name. PropertyName.of needs
+      // a whole key, so append a dummy "x", which gives "mail.x". The ".x" is removed below.
       String key = PropertyName.of(prefix.substring(end + 1) + "x").orElseThrow();
       String plain = ProfileNames.plain(key);
       NameScope name =
@@ -124,8 +125,8 @@ record ProtectedProperties(
 
   private boolean covers(String property, boolean inProfile) {
     WorkMeter.hold(property.length());
-    // A Spring application removes the quotes from a name, which can then start with a profile
-    // prefix. Check that form too.
+    // Spring removes the quotes from a property name, which can reveal a profile prefix such as
+    // %prod. So check the name without its quotes too.
     return coversName(property, inProfile)
         || (property.contains("\"") && coversName(SpringNames.unquoted(property), inProfile));
   }
@@ -207,8 +208,9 @@ record ProtectedProperties(
                   && condition.isEmpty()
                   && isInheritable(property)
                   && !overridden.test(property);
-      // Use the number of settings so far as the section's position. Only the order of the sections
-      // with protected entries matters, so adding another section changes nothing.
+      // Identify the section by the number of protected settings before it, not by its index.
+      // Adding a section without protected properties to the document then does not change the
+      // result.
       int position = settings.size();
       Stream.concat(section.entries().values().stream(), section.aliases().stream())
           .forEach(

@@ -11,7 +11,8 @@ import java.util.List;
  * @param evidence the reports by property and state, with the applied properties last
  * @param unread the properties that no instance has read
  * @param withoutEvidence the instances whose library does not report on properties
- * @param layers the layers that the instances read, from which the property names can come
+ * @param layers the layers that the instances read. The property names can come from any of them,
+ *     so they decide who may see these findings
  */
 public record Findings(
     List<Finding> evidence,

@@ -16,9 +16,9 @@ import java.util.Optional;
  * @param starting whether it is starting; one that has joined a rollout counts as starting until it
  *     is ready
  * @param stopping whether it is shutting down in an orderly way
- * @param trials its result for each rollout, by the ID of the run
+ * @param trials its result for each rollout, by {@link Run#id}
  * @param restart present if it exits when the leader asks it to
- * @param startRevision it has started with the values of this revision, or of an earlier one
+ * @param startRevision an upper bound for the store revision whose values it read at startup
  * @param initializing whether the application is still starting, and so does not yet report the
  *     state of each property
  */

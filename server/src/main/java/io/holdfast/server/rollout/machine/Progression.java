@@ -226,8 +226,9 @@ public final class Progression {
   }
 
   /**
-   * Removes instances from the rollout and begins the stage again, so that their replacements run
-   * the change for the stage's full duration. Returns {@code ifTooOften} if too many were removed.
+   * Deselects instances and begins the stage again, so that their replacements run the change for
+   * the stage's full duration. If the stage has already deselected too many instances, returns the
+   * step from {@code ifTooOften} instead.
    */
   private Step free(List<Instance> leaving, Supplier<Step> ifTooOften) {
     Run next = run.freeing(leaving.size());

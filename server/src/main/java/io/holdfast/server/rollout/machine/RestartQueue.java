@@ -16,10 +16,10 @@ public final class RestartQueue {
   /**
    * A rollout that restarts instances, or waits to.
    *
-   * @param name for messages
+   * @param name the rollout's name, for messages
    * @param sinceMillis when it was requested. It only orders the queued rollouts, so a wrong clock
    *     does no harm
-   * @param paused whether it is in its stages, and paused
+   * @param paused whether it is paused and has not finished its stages
    */
   public record Entry(String name, Run run, long sinceMillis, boolean paused) {}
 

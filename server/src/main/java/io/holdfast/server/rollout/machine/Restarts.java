@@ -42,13 +42,14 @@ public final class Restarts {
   }
 
   /**
-   * The stored facts that deciding on restarts needs, besides the rollout's progress and its
-   * instances' reports.
+   * The data from the store that is needed to decide on restarts, in addition to the rollout's
+   * progress and its instances' reports.
    *
    * @param name the rollout's name
    * @param requests the readiness checks and exits that instances were asked for
    * @param outdated the IDs of the instances that need a restart to get the stored values
-   * @param contested the IDs of those that another rollout with restarts reaches too
+   * @param contested the IDs of the instances that another rollout with restarts also affects. This
+   *     rollout does not restart them
    * @param ahead the name of the rollout that this one waits for, if it is queued
    */
   public record Inputs(
@@ -178,8 +179,9 @@ public final class Restarts {
           turn.futile()
               + " restarts in a row brought up no instance with the change; check the instances' logs");
     }
-    // The stages fail after FUTILE_MAX consecutive restarts without progress. The limit here is
-    // twice that, so that the rollback that follows can still restart instances.
+    // turn.futile() counts consecutive restarts without progress. At FUTILE_MAX the rollout is
+    // rolled back (see above). The rollback may have to restart instances too, so give up for good
+    // only at twice that number.
     if (turn.futile() >= 2 * RestartOrder.FUTILE_MAX) {
       return fail("the instances keep declining to exit; check their connection to the store");
     }
@@ -197,8 +199,8 @@ public final class Restarts {
     if (obstacle.isEmpty() && elapsed.unchangedMillis() < CHECK_VALID_MILLIS) {
       return exit(instance);
     }
-    // Time out later while fewer instances run than at the rollout's start. A readiness check must
-    // still fit in after the wait for the missing instance.
+    // If an instance is missing, the restart waits for it until the start timeout. Allow extra time
+    // in that case, so that a readiness check can still run after that wait.
     if (overdue
         && obstacle.isPresent()
         && !isCanaryStarting()
@@ -316,9 +318,9 @@ public final class Restarts {
   }
 
   /**
-   * Handles an instance that declined to exit. Usually this ends the restart as unsuccessful. If
-   * the instance was itself an unready replacement, the restart keeps waiting for it or another
-   * instance to become ready.
+   * Handles an instance that was asked to exit and declined. Usually this ends the restart as
+   * unsuccessful. The exception is a replacement instance that was asked to exit because it did not
+   * become ready. The restart then keeps waiting for it, or another instance, to become ready.
    */
   private Step declined() {
     Turn.Exit exit = turn.exit();

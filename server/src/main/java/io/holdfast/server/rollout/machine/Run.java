@@ -79,17 +79,18 @@ public record Run(
    *
    * @param limit how many starting instances may join; 0 unless the rollout has restarts
    * @param instancesAtStart how many instances ran when the rollout began
-   * @param peak the highest number of selected instances at a time when one was deselected
+   * @param peak the highest number of instances that were selected at once, updated only when one
+   *     is deselected
    * @param freed how many were deselected
-   * @param replacedUpTo the position, in the order of selection, of the last instance that was
-   *     selected in place of one that overrides the change
+   * @param replacedUpTo instances are selected in a fixed order, and one that overrides the change
+   *     is swapped for a later one. This is the position of the last such substitute in that order
    */
   public record Places(int limit, int instancesAtStart, int peak, int freed, long replacedUpTo) {
     public static final Places NONE = new Places(0, 0, 0, 0, Long.MIN_VALUE);
 
     /**
-     * Whether too many selected instances have stopped during this stage. Each may be replaced
-     * twice, as by two deployments; more than that suggests a failure.
+     * Whether so many selected instances have stopped during this stage that the change is probably
+     * at fault. The limit allows each to be replaced twice, for example by two deployments.
      */
     boolean areFreedTooOften() {
       return freed > 2 * peak + 1;

@@ -176,8 +176,9 @@ final class Tally {
     Names named = Names.of(propertiesIn(State.UNREAD), Findings.STORED_MAX);
     List<String> layers =
         instances.stream().flatMap(one -> one.prefixes().stream()).distinct().toList();
-    // The layers decide who may see the findings. If there are too many to store, use the empty
-    // prefix, which stands for all keys.
+    // Store the layers that the instances read, because read permission on them is used to decide
+    // who may see the findings. If there are too many, store the empty prefix, which stands for all
+    // keys.
     return new Findings(
         evidence,
         new Names(named.count() + unnamed(State.UNREAD), named.first()),

@@ -3,13 +3,15 @@ package io.holdfast.server.rollout.machine;
 /**
  * The progress of the restart of one instance, called a turn. It is stored with the rollout.
  *
- * @param number grows whenever a new wait begins, which restarts the leader's timeout
+ * @param number a counter that is increased whenever a new wait begins; the leader then resets its
+ *     timeout
  * @param check the number of the latest readiness check
  * @param group the application and layers whose instances are checked for readiness
  * @param exit the latest request to exit
- * @param replacement the ID of the latest replacement
+ * @param replacement the ID of the latest instance that started in place of one that exited
  * @param futile how many turns in a row have not advanced the rollout
- * @param restored whether the store was restored, and nobody has resumed the rollout since
+ * @param restored whether the store was restored from a backup, and nobody has resumed the rollout
+ *     since
  */
 public record Turn(
     Phase phase,

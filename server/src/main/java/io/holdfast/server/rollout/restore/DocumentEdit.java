@@ -90,9 +90,9 @@ record DocumentEdit(
   }
 
   /**
-   * Returns where in the stored text to reinsert lines that the temporary change had replaced or
-   * deleted. That is the index of a line that it added and that is now removed, or else beside a
-   * neighboring line that still exists.
+   * Returns the line index in the stored text at which to put back lines that the temporary change
+   * had replaced or deleted. It prefers the position of a replacement line that is now being
+   * removed. Otherwise it uses the position next to a neighboring line that still exists.
    */
   private static Optional<Integer> placeOf(int[] inNow, int start, int end, Set<Integer> removed) {
     int afterPrevious = start == 0 ? 0 : inNow[start - 1] + 1;

@@ -19,11 +19,12 @@ import java.util.function.Function;
 /**
  * How one key is restored when a temporary change reaches its deadline.
  *
- * @param write empty if the key stays as it is
+ * @param write the change that restores the key; empty if the key stays as it is
  * @param temporary the properties that still have their temporary values
  * @param left the properties that are not restored because someone has since given them another
  *     value
- * @param blocked whether the temporary properties cannot be separated from the rest of the document
+ * @param blocked whether the key holds a document in which the temporary properties cannot be
+ *     restored without changing other properties
  */
 public record KeyRestore(
     Optional<Change> write, List<String> temporary, List<String> left, boolean blocked) {

@@ -165,8 +165,9 @@ public final class AlertUseCases {
   }
 
   /**
-   * Makes room for a user's alerts on a further layer. If the user has reached the limit on layers,
-   * it deletes their keys whose alerts have all expired, and throws if that is not enough.
+   * Enforces the limits on the number of layers for which one user can have alerts, before another
+   * layer is added. If a limit is reached, it deletes the user's keys whose alerts have all
+   * expired, and throws if that is not enough.
    */
   private static void makeRoom(FiringAlerts stored, LayerAlerts added, Transaction transaction) {
     ApplicationKeys application = ApplicationKeys.of(added.layer()).withoutProfile();

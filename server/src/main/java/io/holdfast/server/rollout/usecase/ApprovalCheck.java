@@ -87,8 +87,9 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   /**
-   * Returns the index of rollout records. This check needs it to find temporary changes, because a
-   * value that one of them overrides takes effect again later, and so still needs approval.
+   * Returns the index of rollout records, in which this check finds temporary changes. A write to a
+   * property that a profile overrides only temporarily still needs approval, because the written
+   * value takes effect when the override is undone.
    */
   RecordIndex records() {
     return records;
@@ -170,8 +171,9 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   /**
-   * Adds each approval rule that covers a draft to a preview. It is a refusal if the draft would be
-   * published at once without an emergency, and otherwise a warning.
+   * Adds a finding to a preview for each approval rule that covers a draft. The finding is a
+   * refusal if the draft is to be published at once and does not skip the approval as an emergency.
+   * Otherwise it is a warning.
    */
   void report(Requester who, Approval approval, boolean publishes, WritePreview preview) {
     report(who, approval.rules(), guardedKeys(approval), publishes, preview);
@@ -221,9 +223,12 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
 
   /**
    * Checks the documents and base layer values in a write against the approval rules, and passes
-   * the write on. If the keys that were read change before it is applied, it is checked again. So
-   * it cannot overwrite a document that an approved draft has just changed, or set a value whose
-   * override in a profile a draft has just deleted.
+   * the write to the next check.
+   *
+   * <p>If the keys that this check has read change before the write is applied, the check is
+   * repeated. Otherwise the write could overwrite a document that an approved draft has just
+   * changed. It could also set a base value that takes effect because a draft has just deleted the
+   * profile's override.
    */
   private CompletionStage<Response<CommandResult>> passDocuments(
       WriteRequest request, DocumentWrite documents, Next next, int attempt) {

@@ -41,8 +41,9 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
   static final String ALTERED = "another change has altered its effect, so it needs a new approval";
 
   /**
-   * A checked write is applied only if the layers that the check read are unchanged. If there are
-   * more layers than this, that condition uses their common prefix, such as {@code config/}.
+   * The maximum number of layers that a write's precondition lists one by one. The precondition
+   * requires that the layers read by the approval check are unchanged. With more layers, it covers
+   * their whole common prefix instead, such as {@code config/}.
    */
   private static final int LAYERS_MAX = 256;
 
@@ -111,9 +112,10 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns the ID that a reviewer must send to approve a draft. It is the draft's own ID until
-   * another write alters the draft's property changes. A digest of those is then appended, computed
-   * only from keys that the reviewer may read.
+   * Returns the ID that a reviewer must send to approve a draft. Normally that is the draft's own
+   * ID. If other writes have altered which property values the draft changes, a digest of the
+   * current property changes is appended, so the ID identifies what was reviewed. The digest uses
+   * only keys that the reviewer may read.
    */
   String reviewId(Rollout rollout, Approval approval, Permissions reviewer) {
     String id = rollout.draft().id();

@@ -68,8 +68,9 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns the options with automatic restarts turned off if no instance can be asked to exit. The
-   * rollout's record then stays in a format that earlier releases read.
+   * Returns the wanted options, but turns automatic restarts off if none of the running instances
+   * can be asked to exit. Without that option, the rollout's record is stored in an older format,
+   * which earlier releases can read.
    */
   Run.Options effective(Run.Options wanted, Rollout draft) {
     return wanted.exits() == Run.Exits.NONE
@@ -171,9 +172,9 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns whether a rollout restarts instances to advance its stages, to give them the stored
-   * values, or not at all. For a completed rollout without stages, a non-empty {@code reason} means
-   * that its restarts were stopped.
+   * Returns why a rollout restarts instances: to advance its stages, to give them the stored
+   * values, or not at all. A completed rollout without stages restarts none if its {@code reason}
+   * is set, because that field then says why its restarts were stopped.
    */
   static Restarts.Purpose purposeOf(Rollout rollout) {
     return switch (rollout.state()) {

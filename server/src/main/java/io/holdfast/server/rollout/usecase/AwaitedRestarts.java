@@ -31,10 +31,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the instances that need a restart to get the stored values. These are the ones that report
- * it, and the ones that a rollout with restarts has left with other values. Reports alone are not
- * enough, because an instance cannot detect every property that is read only at startup. Each
- * object serves one request.
+ * Finds the instances that need a restart to get the stored values. Each object serves one request.
+ *
+ * <p>An instance needs a restart if its status report says so, or if a rollout with restarts has
+ * recorded that it runs with outdated values. The reports alone are not enough, because an instance
+ * cannot detect every property that is read only at startup.
  */
 final class AwaitedRestarts {
   private static final int NAMES_MAX = 100;

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Notifies each rollout in progress of the changes that concern it, so that nothing is read while
- * nothing happens to it. Changes are counted on the Raft loop, and any thread may read the counts.
+ * Counts the writes to the keys that concern each rollout in progress. The leader reads those keys
+ * again only when a count has changed, so an idle rollout causes no reads. The counts are updated
+ * on the thread that applies Raft entries, and any thread may read them.
  */
 final class ChangeNotifier implements AppliedListener {
   /** Counts the changes of the keys with some prefixes. */

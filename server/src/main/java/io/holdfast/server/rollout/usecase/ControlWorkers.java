@@ -15,9 +15,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The threads that drive, pause and abort rollouts, which run no other work of clients. Work that
- * turns out to be large is restarted on another thread, so a small rollout never waits for a large
- * one. Their memory counts against the memory budget, but they never wait for it.
+ * Dedicated threads for advancing, pausing and aborting rollouts, so that this work does not queue
+ * behind other client requests.
+ *
+ * <p>A task that turns out to be large is cancelled and run again on a separate thread, so a small
+ * rollout never waits for a large one. The tasks' memory counts against the member's memory budget,
+ * but they never wait for memory to become free.
  */
 final class ControlWorkers {
   private static final long SMALL_STEPS = 1 << 20;
@@ -92,8 +95,8 @@ final class ControlWorkers {
     }
 
     /**
-     * Runs metered work on the calling thread, and aborts it with {@link TooLarge} beyond {@code
-     * stepsMax}.
+     * Runs a task on the calling thread, and aborts it with {@link TooLarge} if it takes more than
+     * {@code stepsMax} units of work, as {@link WorkMeter} counts them.
      */
     private <T> CompletionStage<T> attempt(long stepsMax, Function<StoreView, T> work) {
       try (Reservation memory = budget.open()) {

@@ -151,10 +151,12 @@ record Controls(StepRunner steps) {
   }
 
   /**
-   * Warns about running instances that should read a changed shared layer but do not. For a draft
-   * without stages or restarts, it returns the warning, to be stored as the rollout's reason.
-   * Otherwise it sends the warning to the caller, and returns an empty string. A rollout with
-   * restarts must not store it, because a stored reason marks its restarts as stopped.
+   * Warns about running instances that should read a changed shared layer but do not.
+   *
+   * <p>For a rollout without stages or restarts, it returns the warning, which is then stored in
+   * the rollout's {@code reason} field. For any other, it sends the warning to the client and
+   * returns an empty string. In a rollout with restarts, a non-empty {@code reason} would mean that
+   * the restarts were stopped.
    */
   private static String reportUnreached(RolloutReader reader, Requester who, Rollout started) {
     Optional<String> unreached = reader.unreachedBy(started);

@@ -30,9 +30,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Refuses a write after which the deadline of a temporary change would give a profile under an
- * approval rule an unapproved value, or could not restore the previous values. An accepted write is
- * applied only if the keys that this check has read are unchanged. Thread-safe.
+ * Refuses writes that would make the automatic undo of a temporary change bypass an approval rule.
+ * That is the case if the undo would then give a protected profile a value that nobody has
+ * approved, or could no longer restore the previous values. An accepted write is applied only if
+ * the keys that this check has read are unchanged. Thread-safe.
  */
 final class DeadlineGuard implements WriteCheck {
   private static final int ATTEMPTS_MAX = 100;
@@ -87,8 +88,8 @@ final class DeadlineGuard implements WriteCheck {
         steps.index().withDeadline(reader).stream()
             .filter(one -> writesAny(write, inputsOf(one)))
             .toList();
-    // A write that updates a temporary change's own record is the restore at its deadline. It needs
-    // no check, because the checks of earlier writes have covered its result.
+    // Skip the check if the write updates a temporary change's own record, because it is then the
+    // undo at the deadline. Its result is safe: every earlier write was checked against that undo.
     if (near.isEmpty()
         || writesAny(
             write, near.stream().map(one -> KeyRange.single(RolloutKeys.record(one.name()))))) {

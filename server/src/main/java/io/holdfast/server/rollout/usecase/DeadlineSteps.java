@@ -108,8 +108,9 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Creates the record of a deadline's revert. It gets an unused name, so that no other record can
-   * block it.
+   * Creates the rollout record for the revert that undoes a temporary change at its deadline. If
+   * the usual name is taken, part of the new ID is appended, so that an existing record cannot
+   * block the revert.
    */
   private Rollout revertOf(Rollout done, List<Change> changes, int parts, Run.Options options) {
     String id = steps.newId();
@@ -207,8 +208,11 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
 
   /**
    * Returns the permissions for cancelling a deadline without approval, which requires the
-   * emergency-write privilege. The on-call permission is not enough: its use must appear in the
-   * history, and a cancellation changes no configuration key.
+   * emergency-write privilege.
+   *
+   * <p>Being on call is not enough here. An on-call user's skipped approval must appear in the
+   * configuration's history, and a cancellation leaves no entry there, because it changes no
+   * configuration key.
    */
   private Permissions inEmergency(Requester who, Rollout rollout, Approval approval) {
     if (!steps.member().applier().auth().hasPrivilege(who.caller(), Privilege.EMERGENCY_WRITE)) {

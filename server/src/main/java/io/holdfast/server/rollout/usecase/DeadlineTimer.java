@@ -36,7 +36,7 @@ public final class DeadlineTimer {
   private final Worker worker;
   private final SparseLog failures = SparseLog.of(LOGGER);
 
-  // Both are keyed by the ID of the draft.
+  // The temporary changes that are being undone now, and when each may be tried again, by draft ID.
   private final Set<String> running = new HashSet<>();
   private final Map<String, Retry> retries = new HashMap<>();
 

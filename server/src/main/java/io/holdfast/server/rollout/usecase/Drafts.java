@@ -207,9 +207,12 @@ record Drafts(StepRunner steps) {
   }
 
   /**
-   * Returns the existing rollout that a new draft of the same name would replace. It is the one
-   * that changes the same layers or, unless {@code exactly} is set, the only one whose profiles
-   * overlap and whose layers the caller may write.
+   * Returns the existing rollout with the same name and target that a new draft would replace. A
+   * rollout that changes exactly the same layers is preferred.
+   *
+   * <p>If there is none and {@code exactly} is false, it looks for rollouts that affect some of the
+   * same profiles and whose layers the caller may write. It returns one only if it is the only
+   * match.
    */
   private Optional<Stored> namesake(
       RolloutReader reader, Permissions permissions, Rollout added, boolean exactly) {
@@ -261,10 +264,11 @@ record Drafts(StepRunner steps) {
   }
 
   /**
-   * Returns the rollout records that count against the same retention limits as a new one. These
-   * are the records for the same layers or, within a tenant, all of the tenant's records. Its
-   * storage quota excludes drafts, so a tenant could otherwise store unlimited drafts under new
-   * layers.
+   * Returns the rollout records that count against the same retention limits as a new one. Normally
+   * these are the records that change the same layers.
+   *
+   * <p>Within a tenant, they are all of the tenant's records. Drafts do not count against a
+   * tenant's storage quota, so it could otherwise store unlimited drafts by using new layers.
    */
   private Stream<Summary> sharingLimits(
       RolloutReader reader, Permissions permissions, Rollout added) {

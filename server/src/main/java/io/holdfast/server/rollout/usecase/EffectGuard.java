@@ -165,7 +165,7 @@ final class EffectGuard implements WriteCheck {
 
     /**
      * Returns the prefixes with a rollout in progress that the write could affect. The list can
-     * also contain the marker of another write that has asked to go first; see {@link
+     * also contain an entry by which another request asks to be applied first; see {@link
      * WritePriority}.
      */
     private List<String> activeTargets() {
@@ -174,9 +174,9 @@ final class EffectGuard implements WriteCheck {
     }
 
     /**
-     * Whether this write must let another one go first, which has claimed priority after repeated
-     * conflicts with concurrent writes. The start of a rollout never waits, because the claim may
-     * be its own.
+     * Whether this write must wait for another request that has asked to go first, because it kept
+     * conflicting with concurrent writes (see {@link WritePriority}). The write that starts a
+     * rollout never waits, because it may itself belong to that request.
      */
     private boolean mustWait(List<String> active) {
       return !priority.isClaimed()
@@ -286,7 +286,11 @@ final class EffectGuard implements WriteCheck {
       }
     }
 
-    /** Returns the reason for the rollback, which names no key of another application. */
+    /**
+     * Returns the reason to store when this write causes a rollback. It names only the written keys
+     * in layers that the rollout's application reads, so that it reveals no other application's
+     * keys.
+     */
     private String reason(Rollout rollout, Operation assumed) {
       List<Key> keys =
           WrittenKeys.of(assumed)

@@ -26,9 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Selects starting instances for rollouts with restarts whose current stage has room. The rollout's
- * record has the stage's limit and count, so no instance report is read, and the write fails if the
- * record has changed meanwhile. Thread-safe.
+ * Lets a starting instance join the rollouts with {@code --restart} whose current stage can take
+ * another instance. Thread-safe.
+ *
+ * <p>The rollout's record holds the stage's limit and the number of selected instances, so no
+ * status report has to be read. The write that selects the instance fails if the record has changed
+ * meanwhile.
  */
 final class Joins {
   /**

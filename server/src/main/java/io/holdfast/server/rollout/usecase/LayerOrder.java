@@ -74,8 +74,9 @@ record LayerOrder(RolloutReader reader, Permissions permissions, ApplicationKeys
   }
 
   /**
-   * Computes the changes that revert a rollout. Keys that were changed after the rollout stay newer
-   * than those that it changed.
+   * Computes the changes that revert a rollout. If several keys set one property, the newest wins,
+   * so the revert also restores the order in which they were written. A key that was changed after
+   * the rollout keeps winning over the reverted keys.
    */
   Revert revert(Rollout done, List<Change> inverse, MvccStore store) {
     Map<Octets, StoredValue> stored = read(reader, done.draft().layers());
@@ -103,8 +104,9 @@ record LayerOrder(RolloutReader reader, Permissions permissions, ApplicationKeys
               pair(overlaps.get(0))
                   + ", and the history that shows which one won is compacted; force the revert to let the former win"));
     }
-    // Among keys that set one property, the newest wins. A key that was only rewritten with the
-    // same value, as by re-encryption, gets the revision that it had before the rollout.
+    // Among keys that set one property, the newest wins. To restore the earlier winner, give each
+    // key its revision from before the rollout if it will have the same value as then. That
+    // includes keys that were only rewritten since, as by re-encryption.
     past.get()
         .forEach(
             (key, then) ->

@@ -71,9 +71,10 @@ record Permissions(AuthState auth, Caller caller) {
   }
 
   /**
-   * Whether the caller may abort a rollout because they have an instance's permission to write
-   * status reports. A caller who may read only some profiles of the application qualifies only if
-   * the rollout changes one of those.
+   * Whether the caller may abort a rollout as one of its instances, which is recognized by the
+   * permission to write the application's status reports. If the caller may read some of the
+   * application's layers, the rollout must change one of those. So a user of {@code dev} cannot
+   * abort a rollout of {@code prod}.
    */
   boolean mayReport(Rollout rollout) {
     Reach reach = rollout.reach();

@@ -128,9 +128,9 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   }
 
   /**
-   * Returns the approval rules that apply to the changes. If the caller may write any of the keys,
-   * and so could review the draft, even the values that they may not read are used. The result then
-   * matches the check that runs when they approve.
+   * Returns the approval rules that apply to the changes. Normally only values that the caller may
+   * read are examined. For a possible reviewer, who may write at least one of the keys, all values
+   * are examined, so that the result matches the check that runs when they approve.
    */
   private Approval approvalOf(List<Change> changes) {
     boolean reviewer = isReviewer(changes);
@@ -287,8 +287,8 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
 
   private Plan plan(Rollout rollout, PlanService plans, PlanService.Options options) {
     List<Change> all = reader.changes(rollout.draft());
-    // Remove unreadable keys before computing the property changes. The note about them that would
-    // otherwise be generated names the layers of other applications.
+    // For a draft of several applications, remove the keys that the caller may not read. Otherwise
+    // the plan would get a note about those keys that names other applications' layers.
     List<Change> changes =
         rollout.isWide()
             ? all.stream().filter(one -> permissions.mayRead(one.key())).toList()

@@ -55,8 +55,8 @@ final class RecordIndex implements AppliedListener {
   private volatile long readChanges;
 
   /**
-   * The revision up to which the names of changed rollout records have been added to {@code
-   * changed}.
+   * The last revision that has been searched for writes to rollout records. The names of the
+   * written records are collected in {@code changed}.
    */
   private volatile long notedRevision;
 
@@ -114,7 +114,7 @@ final class RecordIndex implements AppliedListener {
     return List.copyOf(driven.values());
   }
 
-  /** Returns the records that have this name in any application or environment. */
+  /** Returns all records with this name, whichever application and layers they change. */
   List<Summary> named(RolloutReader reader, String name) {
     catchUp(reader);
     List<Summary> found =
@@ -129,8 +129,8 @@ final class RecordIndex implements AppliedListener {
   }
 
   /**
-   * Returns the rollouts that change an application's own layers, including those of an enclosing
-   * folder such as {@code config/}.
+   * Returns the rollouts that change an application's own layers, including rollouts whose target
+   * is a parent prefix such as {@code config/}.
    */
   Stream<Summary> changing(RolloutReader reader, ApplicationKeys owner) {
     Stream<Summary> own = of(reader, owner.target());
@@ -162,8 +162,8 @@ final class RecordIndex implements AppliedListener {
       return revision;
     }
     long noted = changes.get();
-    // A revision can be read before batchApplied() has run for it, so its changed records may not
-    // be noted yet.
+    // A reader can see a revision before batchApplied() has added its records to "changed". In that
+    // case, search the store for the changed records.
     boolean unnoted = notedRevision < wanted;
     try {
       if (anyChanged.getAndSet(false) || unnoted) {

@@ -44,7 +44,7 @@ record Restarting(StepRunner steps, RolloutReader reader) {
 
   /**
    * Returns the options for a revert that restarts the instances even if the reverted rollout did
-   * not. They request no restart while a member's release is too old for that.
+   * not. If a member runs a release that is too old for that, returns options without restarts.
    */
   Run.Options restartingAfter(Rollout done) {
     if (!new AutomaticRestarts(steps, reader).hasQueue()) {
@@ -145,9 +145,9 @@ record Restarting(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Finds a rollout that is already restarting these instances. A repeated request returns that
-   * one, because a second rollout would stop another instance even after the first restart has
-   * failed.
+   * Finds a rollout that is already restarting these instances, so that a repeated request can
+   * return it instead of creating another. If the first rollout stopped at a failed restart, a
+   * second one would go on and take down one more instance.
    */
   private Optional<Rollout> alreadyRestarting(Rollout restart, List<Instance> able) {
     List<String> ids = able.stream().map(Instance::id).toList();

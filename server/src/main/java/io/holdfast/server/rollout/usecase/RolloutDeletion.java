@@ -34,8 +34,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * Deletes the approval rules, drafts, rollouts and alerts of a deleted application. Values under an
- * approval rule are deleted first, by a draft like any other.
+ * Deletes the approval rules, drafts, rollouts and alerts of a deleted application. If an approval
+ * rule protects the application's values, they are deleted first, through an ordinary draft that
+ * needs approval.
  */
 record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
     implements ApplicationDeletion.Part {
@@ -69,7 +70,7 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
   }
 
   /**
-   * Returns the application's drafts and rollouts, and those of an enclosing folder such as {@code
+   * Returns the application's drafts and rollouts, and those of a parent prefix such as {@code
    * config/} that change any of its keys. If they were kept, a later application of the same name
    * could publish or read their values.
    */

@@ -245,8 +245,8 @@ final class RolloutDriver {
               stored.rollout().run().id(),
               id -> new Tracked(stored.rollout(), steps.gate().rules(), now));
       if (one.stored != null && one.stored.modRevision() != stored.modRevision()) {
-        // Read the reports again, because a read that began before the record changed may have been
-        // abandoned.
+        // The record has changed, so force a new read of the instances' reports. A read that was
+        // under way for the old record may have been abandoned.
         one.seenChanges = -1;
       }
       if (AutomaticRestarts.decides(stored.rollout())) {
@@ -400,7 +400,8 @@ final class RolloutDriver {
 
   /**
    * Rolls a rollout back if other writes have changed its keys or altered its approved property
-   * changes. Otherwise publishes its changes if {@code due} says so.
+   * changes. Otherwise, if {@code due} is a {@link Step.Promote}, runs the final checks and
+   * publishes its changes.
    */
   private StepRunner.Attempt<Rollout> compare(RolloutReader reader, Stored stored, Step due) {
     Rollout rollout = stored.rollout();

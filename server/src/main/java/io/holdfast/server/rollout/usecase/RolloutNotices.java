@@ -50,9 +50,9 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
   private static final String MADE_PERMANENT = "made-permanent";
 
   /**
-   * The events that can share a revision with another event of the same rollout, such as its
-   * completion. Their name is added to {@code Notice.Candidate.subject}, so that each gets its own
-   * notification.
+   * The events that can occur in the same revision as another event of the same rollout. For
+   * example, one write can skip the approval and complete the rollout. The event's name is added to
+   * {@code Notice.Candidate.subject}, so that the two get separate notifications.
    */
   private static final Set<String> FURTHER_EVENTS =
       Set.of(

@@ -81,8 +81,9 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
   }
 
   /**
-   * Returns the key folders of the instance reports that can quote the application's values. For a
-   * shared layer, these include the reports of the applications that it is shared with.
+   * Returns the key segments, such as {@code shop/}, under which the status reports that may
+   * contain the application's values are stored. For a shared layer, these include the segments of
+   * the applications that use it.
    */
   private static List<String> readersOf(StoreView view, ApplicationKeys application) {
     List<String> users =
@@ -189,7 +190,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
 
     /**
      * Returns the full record if the rollout changes the application's keys. That includes a draft
-     * whose target is an enclosing folder such as {@code config/}.
+     * whose target is a parent prefix such as {@code config/}.
      */
     private Optional<Stored> find(Summary one) {
       boolean concerned =

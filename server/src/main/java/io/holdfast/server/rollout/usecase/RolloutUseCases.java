@@ -80,7 +80,9 @@ public final class RolloutUseCases {
     }
   }
 
-  /** Names a rollout; a draft ID that is not empty must match too. */
+  /**
+   * Identifies a rollout by its name and, unless {@code draftId} is empty, also by its draft's ID.
+   */
   public record Name(String name, String draftId) {
     /**
      * Returns the draft ID that the reviewer sent, in {@code draftId} or as {@code NAME@ID}.
@@ -95,12 +97,15 @@ public final class RolloutUseCases {
   /**
    * A rollout with its current status.
    *
-   * @param draftId the draft's own, or that of {@link ApprovedEffects#reviewId}
+   * @param draftId the draft's ID or, for a possible approver, the ID to approve it with; see
+   *     {@link ApprovedEffects#reviewId}
    * @param chosen the IDs of the selected instances
-   * @param waitingFor empty unless it is in progress or still restarts instances
+   * @param waitingFor what the rollout waits for; empty unless it is in progress or still restarts
+   *     instances
    * @param stillRunning the instances that wait for a restart. After a rollback, those that started
    *     with the changes
-   * @param unconfirmed how many instances have not reported that they have its stored values
+   * @param unconfirmed how many instances have not yet confirmed that they run with the completed
+   *     rollout's values
    * @param revertedBy the name of the revert that has undone it, or an empty text
    */
   public record Status(
@@ -505,7 +510,7 @@ public final class RolloutUseCases {
 
   /**
    * Lists the rollouts that affect an application: its own, and those of shared layers and of
-   * enclosing folders such as {@code config/}.
+   * parent prefixes such as {@code config/}.
    */
   public CompletionStage<Response<List<Status>>> listReaching(
       Requester who, String target, boolean review) {

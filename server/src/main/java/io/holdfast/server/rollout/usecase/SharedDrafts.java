@@ -67,8 +67,9 @@ record SharedDrafts(StepRunner steps, RolloutUseCases rollouts) implements Draft
     if (rules(store, Caller.CLUSTER).stream().noneMatch(rule -> rule.concerns(after))) {
       return Optional.empty();
     }
-    // Under an approval rule, also wait for temporary changes: undoing one could combine with the
-    // new shared layers to give a value that no approver has seen.
+    // If the application has an approval rule, its list of shared layers may not change while a
+    // temporary change is pending either. Undoing that change could expose a value from the new
+    // shared layers that no approver has seen.
     return after.owners().stream()
         .filter(
             owner ->

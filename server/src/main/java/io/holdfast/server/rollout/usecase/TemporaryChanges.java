@@ -196,8 +196,8 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
 
   /**
    * Computes how a temporary change would be undone if the application's keys were those in {@code
-   * state}. That may lack the keys of other profiles, which do not affect the profiles being
-   * checked.
+   * state}. The state may lack the keys of profiles that are not being checked, which does not
+   * affect the result for the checked ones.
    */
   private Restore restoreIn(State state, Rollout done, List<Change> changes) {
     Map<Key, Optional<Value>> assumed = new HashMap<>();
@@ -244,8 +244,9 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns the writes that undo a temporary change. Each value is given the revision at which that
-   * change was published, because revisions decide which of two documents wins.
+   * Returns the writes that undo a temporary change, for computing the resulting properties. If two
+   * documents set one property, the one with the higher revision wins. So each write gets the
+   * revision at which the temporary change was published, and documents written since still win.
    */
   private Map<Octets, Optional<StoredValue>> writesOf(
       Rollout done, Restore restore, Predicate<Key> included) {

@@ -41,8 +41,9 @@ record Uploads(StepRunner steps) {
   private static final int PARTS_PER_USER_MAX = 100;
 
   /**
-   * Matches the prefix for which a user's uploads are limited in number: the key's profile layer,
-   * its base layer under {@code config/}, or else its folder.
+   * Extracts from a key the prefix by which a user's uploads are grouped and limited. That is the
+   * profile layer, such as {@code config/shop,prod/}, or the base layer, such as {@code
+   * config/shop/}. For any other key, it is everything up to the last slash.
    */
   private static final Pattern LAYER = Pattern.compile("^(?:[^,]*+,[^/]*+|config/[^/]*+|.*)/");
 
@@ -97,8 +98,9 @@ record Uploads(StepRunner steps) {
   }
 
   /**
-   * Generates an upload ID. Its upper half is a hash of the first key's tenant or layer. A user's
-   * uploads are limited for each tenant or layer, and can so be counted with one key prefix.
+   * Generates an upload ID whose upper 32 bits are derived from the first key's tenant or layer,
+   * and whose lower bits are random. A user's uploads for one tenant or layer then share a key
+   * prefix, under which they are counted to enforce the limit.
    */
   private long newId(Permissions permissions, Key first) {
     String scope =

@@ -28,8 +28,8 @@ public final class WaitingDrafts {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /**
-   * The bytes of drafts after which one background count stops reading. It is limited because large
-   * rollouts are written on the same thread.
+   * How many bytes of drafts one background run reads before it stops. The limit keeps it from
+   * delaying large rollouts, which are written on the same thread.
    */
   private static final long PASS_BYTES = 4 << 20;
 

@@ -15,7 +15,10 @@ import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.service.Requester;
 import java.util.List;
 
-/** Handles drafts whose target is a folder above applications, such as {@code config/} itself. */
+/**
+ * Handles "wide" drafts, whose target is a prefix above the applications, such as {@code config/}.
+ * One such draft can change several applications.
+ */
 final class WideDrafts {
   /**
    * The limit on the total length of the layer names that a draft lists. They are stored in the
@@ -26,8 +29,8 @@ final class WideDrafts {
   private WideDrafts() {}
 
   /**
-   * Records in a draft which layers it changes, if its target is a folder above applications, such
-   * as {@code config/}.
+   * Records in a draft which layers it changes, if its target is a prefix above the applications,
+   * such as {@code config/}.
    */
   static Rollout withReach(
       RolloutReader reader, Requester who, Rollout draft, List<Change> changes) {
@@ -53,9 +56,9 @@ final class WideDrafts {
   }
 
   /**
-   * Whether a draft's target folder is itself an application, because it has a schema or a running
-   * instance. Its keys can look like the layers of other applications if its property names start
-   * with {@code config}.
+   * Whether a draft's target prefix is itself an application, because it has a schema or a running
+   * instance. Key names alone can mislead: {@code shop/config/db/url} can be the property {@code
+   * config.db.url} of {@code shop}, but looks like a key of the application {@code db}.
    */
   private static boolean isApplication(RolloutReader reader, ApplicationKeys target) {
     return KeySearch.hasKey(reader.view(), SchemaKey.prefixOf(target.target()) + "application/")
@@ -64,7 +67,8 @@ final class WideDrafts {
 
   /**
    * Adds conditions to the transaction that starts a rollout, so that it fails if another rollout
-   * starts meanwhile in a parent folder or a subfolder of its target.
+   * starts meanwhile for a parent prefix of its target. If the target is above the applications,
+   * like {@code config/}, it also fails if a rollout starts below it.
    */
   static void admit(
       StepRunner steps, RolloutReader reader, Rollout started, Transaction transaction) {

@@ -270,8 +270,8 @@ public record ApplicationRule(
       Optional<String> meant =
           mayRefuse || suggestions++ < SUGGESTIONS_MAX ? nearest(name) : Optional.empty();
       if (!ownProfiles && !inMapping && meant.isEmpty()) {
-        // Do not warn: the schema was published for other profiles, so it does not know which
-        // properties the application's own files define for these.
+        // Do not report the name as unknown. The schema was published for other profiles, and the
+        // application's own files may define this property for the profiles being checked.
         return Optional.empty();
       }
       String message =

@@ -82,7 +82,10 @@ public final class Comparison {
   /** The changed properties that are fixed at build time. */
   private final Set<String> fixed = new TreeSet<>();
 
-  /** The changed properties that are live for some readers, while others need a restart. */
+  /**
+   * The changed properties that some code in the application sees at once, and other code only
+   * after a restart.
+   */
   private final Set<String> partlyLive = new TreeSet<>();
 
   /**
@@ -198,9 +201,9 @@ public final class Comparison {
   }
 
   /**
-   * Returns the active profiles, adding Spring's {@code default} profile if there are none. It is
-   * not added if the write changes that profile's layer, because the plan then has a separate entry
-   * for {@code default}.
+   * Returns the profiles that are really active. A Spring application without an active profile
+   * uses the profile {@code default}, so that is added. The exception is a write to the {@code
+   * default} profile's own layer, which the result lists as a separate profile.
    */
   private List<String> inEffect(List<String> profiles) {
     boolean ownEntry =

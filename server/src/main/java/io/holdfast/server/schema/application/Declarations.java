@@ -113,9 +113,12 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
   }
 
   /**
-   * Returns two lists of profiles: those that select the store's layers, and those that select
-   * names such as {@code %dev.port}. Both equal the argument, unless it is the list that the schema
-   * was published with. The second list then comes from the schema.
+   * Returns two lists of profiles: those that select the store's layers, such as {@code
+   * config/shop,dev/}, and those that select names such as {@code %dev.port}.
+   *
+   * <p>An application can configure the two separately. Its schema records both, which applies if
+   * {@code profiles} is the list that the schema was published with. Otherwise both lists equal
+   * {@code profiles}.
    */
   StoredKey.Profiles activeUnder(List<String> profiles) {
     return new StoredKey.Profiles(

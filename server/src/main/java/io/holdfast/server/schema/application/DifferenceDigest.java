@@ -103,8 +103,9 @@ public final class DifferenceDigest {
   }
 
   /**
-   * Adds to the digest all stored values of these leased properties, because an overridden value
-   * takes effect when the lease expires. The properties that those values refer to are added too.
+   * Adds to the digest every stored value of the given properties, including overridden values.
+   * These properties depend on a key with a lease, and when the lease expires, an overridden value
+   * takes effect. The properties that the values refer to are added too.
    */
   private void addSuccessors(Side side, List<String> names) {
     Dialect dialect = side.config.dialect();

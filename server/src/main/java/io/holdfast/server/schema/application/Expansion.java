@@ -124,8 +124,8 @@ final class Expansion {
     if (!rules.isSmallRye() && !hasSharedSyntax(raw)) {
       return new Unknown();
     }
-    // SmallRye Config 4 unescapes "\$" differently in a value that was stored as literal text.
-    // Whether this value was is not known here, so the result may be unknown.
+    // How SmallRye Config 4 unescapes "\$" depends on whether the value was stored as literal text.
+    // That information is not available here, so a value with escapes may give Unknown.
     if (declarations.schema().rules() == ValueRules.SMALLRYE_4) {
       if (!raw.contains("${") && !raw.contains("\\$")) {
         return new Text(raw, false);

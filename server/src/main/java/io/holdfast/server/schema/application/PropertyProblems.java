@@ -89,8 +89,8 @@ final class PropertyProblems {
     Set<String> names = new LinkedHashSet<>(declared);
     List<String> stored = config.names();
     stored.forEach(name -> names.add(declarations.declaredName(name)));
-    // A framework setting can have several names, and only one is read. Count the names in use, and
-    // skip a setting that has more than one.
+    // A framework setting can have several names (aliases), of which the application reads only
+    // one. If more than one is in use, the setting is not checked. So count the names of each.
     Map<Integer, Integer> aliases = new HashMap<>();
     names.forEach(name -> aliases.merge(declarations.aliasesOf(name), 1, Integer::sum));
     aliases.put(0, 1);

@@ -227,8 +227,8 @@ public record PropertyTable(
         if (strongestOfRank == null || !claim.hasRankOf(strongestOfRank)) {
           strongestOfRank = claim;
         }
-        // Skip the effective value. A key with slashes can set a property under two spellings, so
-        // also skip other values from the same key.
+        // List only overridden values, so skip the effective one. Also skip a plain value from the
+        // same key: a key with slashes can set one property under two spellings of its name.
         if (winner
             .filter(
                 one ->
@@ -243,8 +243,8 @@ public record PropertyTable(
     }
 
     /**
-     * Whether two values of equal precedence conflict, because they come from different keys. An
-     * entry of a document does not conflict if both values are equal.
+     * Whether two values of equal precedence for one property conflict. They do if they come from
+     * different keys, unless {@code claim} is an entry of a document and both values are equal.
      */
     private static boolean competes(StoredProperty stronger, StoredClaim claim) {
       return !stronger.key().equals(claim.property().key())

@@ -94,9 +94,9 @@ final class SmallRyeDeclarations extends Declarations {
   }
 
   /**
-   * Returns the names that sources below the store, such as the application's files, set inside a
-   * map entry that has required properties. Such a name creates the entry, so those properties must
-   * be set too.
+   * Returns the names that lower-priority sources, such as the application's own files, set inside
+   * a map entry with required properties. For example, setting {@code servers.a.port} creates the
+   * entry {@code servers.a}, whose required {@code servers.a.host} must then be set too.
    */
   List<String> providedInEntries() {
     return providedInEntries;
@@ -190,7 +190,8 @@ final class SmallRyeDeclarations extends Declarations {
 
   /** Whether a source with a lower priority than the store is known to have a value. */
   boolean isProvided(String name) {
-    // The default of a mapping applies to every map key and list index.
+    // Also look up the declared name with its wildcards, such as servers.*.port, because a default
+    // in a @ConfigMapping applies to every map key and list index.
     return provided.contains(name)
         || rulesOf(name).stream().anyMatch(rule -> provided.contains(rule.property().name()));
   }

@@ -22,8 +22,9 @@ final class SpringExpansion {
     /** The expansion fails, as for {@code @Value}. */
     STRICT,
     /**
-     * Like {@link #STRICT}, but a SpEL expression is kept only if it comes from a stored value that
-     * is not marked as literal. Used to find code that comes from the store.
+     * Like {@link #STRICT}, but used to detect SpEL code that comes from the store. A {@code
+     * #{...}} expression stays intact only in a stored value that is not marked as literal text. In
+     * the application's own files and in literal values, it is disabled.
      */
     STORED_EXPRESSIONS,
     /** The reference stays as it is, as in Spring's binder. */
@@ -167,8 +168,9 @@ final class SpringExpansion {
   }
 
   /**
-   * In {@link Mode#STORED_EXPRESSIONS}, breaks up the SpEL expressions in a text, so that they are
-   * not reported as code from the store.
+   * In {@link Mode#STORED_EXPRESSIONS}, disables the SpEL expressions in a text by inserting a
+   * space after their {@code #}, so that they are not reported as code from the store. In other
+   * modes, returns the text unchanged.
    */
   String harmless(String text) {
     return mode == Mode.STORED_EXPRESSIONS ? text.replace("#{", "# {") : text;

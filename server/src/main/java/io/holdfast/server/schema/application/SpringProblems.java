@@ -30,9 +30,10 @@ final class SpringProblems {
   private static final long ELEMENT_BYTES = 64;
 
   /**
-   * Sample SpEL text to put before and after a value, in order to test whether it would run as
-   * code. The map's key says where the placeholder stands in the {@code @Value} expression, such as
-   * inside quotes. An operand is put in an inline list, which accepts any type.
+   * The SpEL text to put before and after a value, to test whether the value would run as code
+   * inside a {@code @Value} expression. The map's key says where the placeholder stands in that
+   * expression: in <code>#{'${name}'}</code>, for example, it is inside single quotes. A value that
+   * is used as an operand is wrapped in a SpEL inline list, which accepts any type.
    */
   private static final Map<Trait, List<String>> SURROUNDINGS =
       Map.of(
@@ -147,9 +148,10 @@ final class SpringProblems {
   }
 
   /**
-   * Checks a property that the schema declares: its stored value if a placeholder reads it, and
-   * otherwise its default, or that it is not required. Stored values of configuration classes are
-   * checked by {@link #bind} instead.
+   * Checks a property that the schema declares. If it is stored and read by a placeholder, the
+   * stored value is checked. If it is not stored, it must not be required, and its default must be
+   * valid. A stored value that is bound to a configuration class is checked by {@link #bind}
+   * instead.
    */
   private void checkDeclared(String name, ValueRule rule) {
     PropertySchema property = rule.property();
