@@ -53,7 +53,8 @@ final class StoreExtension implements BeforeAllCallback {
   private static final class Running
       implements ExtensionContext.Store.CloseableResource, AutoCloseable {
     Running() {
-      // The application of a Quarkus test already uses the store of Dev Services.
+      // Start a store only if none is running. In a Quarkus test, Dev Services has already started
+      // the one that the application uses.
       if (TestStore.running().isEmpty()) {
         start();
       }

@@ -57,8 +57,9 @@ public interface PlanService {
       Options options);
 
   /**
-   * Returns what differs for one application between two states of its own and the shared layers.
-   * The current schemas apply. The result has no application if no property changes.
+   * Compares one application's effective properties between two sets of stored values. Each set
+   * covers the application's own layers and the shared ones. The current schemas apply. If no
+   * property differs, the plan's list of applications is empty.
    *
    * @param former the application with the list of named shared layers that it had before
    * @param next the application with the list that it has afterwards
@@ -86,8 +87,9 @@ public interface PlanService {
   UsesVerdict ofUses(Caller caller, long revision, ApplicationKeys before, ApplicationKeys after);
 
   /**
-   * Describes the properties for which a Spring Cloud Config client can get a shared layer's value
-   * that the Holdfast libraries override.
+   * Describes the properties for which a Spring Cloud Config client can get a shared layer's value,
+   * while the Holdfast libraries use a value that overrides it. The two rank layers differently:
+   * for Spring Cloud Config, any layer with a profile wins over any layer without one.
    */
   List<String> sharedOverrides(Caller caller, long revision, ApplicationKeys application);
 }

@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param writes the effect on each key, with one list per revision
  * @param findings the refusals and warnings, with one list per revision
  * @param usage what the writes add to each quota, under a name that the quota's check chooses
- * @param draftId the ID with which the caller can approve exactly this result, if it is that of a
- *     stored draft that awaits the caller's approval
+ * @param draftId the ID with which the caller can approve exactly this result; present only in the
+ *     preview of a stored draft that awaits the caller's approval
  */
 public record Preview(
     List<List<Write>> writes,

@@ -141,9 +141,9 @@ final class DefaultTtl implements AppliedListener, WriteCheck {
     }
 
     /**
-     * Returns the tenant whose default TTL applies to a put. A put that names a default-TTL lease
-     * gets a new one too, because the named one may be about to be revoked, which would delete the
-     * key.
+     * Returns the tenant whose default TTL applies to a put, so that the put needs a new lease.
+     * That includes a put that names a lease granted earlier for a default TTL: that lease may be
+     * about to be revoked, which would delete the key.
      */
     private Optional<Tenant> mortalOwner(Command.Put put) {
       return put.ignoreLease() || (put.leaseId() != 0 && !isReserved(put.leaseId(), tenants))

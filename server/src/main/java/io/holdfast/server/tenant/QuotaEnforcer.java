@@ -480,8 +480,8 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
     try {
       usage.counted(number, TenantCount.of(tenant.keys(), store::currentRevision, store::inspect));
     } catch (RuntimeException failure) {
-      // Counting the keys fails if a snapshot has replaced and closed the store. They are then
-      // already being counted again, so giveUp returns false and nothing is logged.
+      // One expected failure is that a snapshot has replaced and closed the store. A new count of
+      // the keys has then begun, so giveUp returns false and nothing is logged.
       if (usage.giveUp(number)) {
         LOGGER.log(
             System.Logger.Level.WARNING,

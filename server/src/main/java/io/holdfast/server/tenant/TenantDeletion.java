@@ -7,8 +7,8 @@ import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ApplicationStep;
 
 /**
- * When an application is deleted, deletes the tenants whose prefixes are inside it. The owner roles
- * of all other tenants are protected from the deletion.
+ * When an application is deleted, deletes the tenants whose prefixes lie in its layers. It also
+ * keeps the deletion from removing a role that owns any other tenant.
  */
 record TenantDeletion(MemberContext member, TenantUseCases tenants)
     implements ApplicationDeletion.Part {

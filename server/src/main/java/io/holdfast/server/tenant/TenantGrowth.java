@@ -45,7 +45,10 @@ record TenantGrowth(long keys, long bytes) {
     return new TenantGrowth(keys + other.keys, bytes + other.bytes);
   }
 
-  /** Computes the growth of one operation, subtracting no key twice. */
+  /**
+   * Computes how much one operation adds to a tenant's usage. An existing key that is replaced or
+   * deleted several times is subtracted only once.
+   */
   private static final class Walk {
     private final Tenant tenant;
     private final Present present;

@@ -40,9 +40,10 @@ public record CertificateProblem(Kind kind, Path file, String detail) {
   }
 
   /**
-   * Whether this problem may be the same as {@code other}, and so is not new. That is so if both
-   * concern the same file, and either have the same kind, or {@code other} causes the check for
-   * this one to be skipped.
+   * Whether this problem may be the same as {@code other}, and so is not new. Both must concern the
+   * same file and have the same kind. As an exception, {@code PEER_SETTINGS} is covered by any kind
+   * but {@code HOST}: it is not checked for in a file that has such a problem, so it may have
+   * existed unnoticed.
    */
   boolean isCoveredBy(CertificateProblem other) {
     return file.equals(other.file)

@@ -56,7 +56,8 @@ final class TlsContexts {
               SslContextBuilder.forClient()
                   .trustManager(options.verifiesServers() ? trust : new TrustEverybody())
                   .keyManager(asClient.key(), asClient.certificates())
-                  // gRPC does not check the server's certificate again when it resumes a session.
+                  // Let TLS sessions expire after one second, because gRPC does not check the
+                  // server's certificate again when it resumes a session.
                   .sessionTimeout(1));
     }
     return client;
@@ -65,8 +66,8 @@ final class TlsContexts {
   private SslContext build(SslContextBuilder builder) {
     builder
         .sslProvider(SslProvider.JDK)
-        // The key store is only in memory. PKCS12 would derive a key from an empty password, in
-        // 10,000 rounds.
+        // Use JKS because it is faster: PKCS12 would spend 10,000 rounds deriving a key from an
+        // empty password. The key store is only in memory, so it needs no protection.
         .keyStoreType("JKS")
         .protocols(
             Arrays.stream(TlsVersion.values())

@@ -65,8 +65,8 @@ final class Delivery {
   private int unsavedAttempts;
 
   /**
-   * Whether to send a retry before a new message. After a failure the two alternate, so that
-   * neither blocks the other.
+   * Whether a due retry is sent before the next new message. False after a retry has failed, until
+   * a new message was tried, so that failing retries cannot block new messages.
    */
   private boolean retriesFirst = true;
 

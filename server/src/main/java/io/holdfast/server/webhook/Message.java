@@ -193,9 +193,10 @@ final class Message {
   /**
    * Quotes a user's text as a code span, so that a chat treats it as neither markup nor a mention.
    *
-   * <p>Only Slack's format uses HTML entities, because Markdown would show them as they are. In
-   * Markdown, a zero-width space breaks up Slack's mention syntax instead, because other chats
-   * accept it too, and a relay may forward the message to Slack.
+   * <p>Slack's format escapes ampersands and angle brackets as HTML entities. Markdown would show
+   * entities literally, so there a zero-width space is inserted into Slack's mention syntax
+   * instead. That is needed because other chats accept this syntax too, and a relay may forward the
+   * message to Slack.
    */
   private String quoted(String text) {
     String plain =

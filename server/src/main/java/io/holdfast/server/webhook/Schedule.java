@@ -104,8 +104,9 @@ final class Schedule {
   }
 
   /**
-   * Advances the delivery position to the message with this revision and subject. All messages up
-   * to it are delivered, skipped or queued for a retry.
+   * Advances the delivery position to the message with this revision and subject, the text that
+   * orders the messages of one revision. All messages up to it are delivered, skipped or queued for
+   * a retry.
    */
   void pass(long passedRevision, String passedSubject) {
     revision = passedRevision;

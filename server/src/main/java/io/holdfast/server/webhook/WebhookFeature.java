@@ -32,8 +32,9 @@ public final class WebhookFeature implements ServerFeature {
           if (!(write.command() instanceof Operation operation) || !changesWebhook(operation)) {
             return next.proceed(write);
           }
-          // Check the viewer, not the caller: a rollout writes a draft's changes with the root role
-          // added to the caller, while the viewer keeps the user's own permissions.
+          // Require root of the user who asked for the write, which is viewer(). Checking caller()
+          // would not do: when a rollout writes a draft's changes, it adds the root role to
+          // caller().
           checkRoot(context, write.requester().viewer());
           return context
               .replica()

@@ -12,8 +12,9 @@ public interface AppliedTrail {
   void applied(AppliedCommand applied);
 
   /**
-   * Called before a snapshot replaces the state, so that the entries up to it are never applied on
-   * this member. May block on disk I/O.
+   * Called before a snapshot replaces the state. The log entries that the snapshot covers and that
+   * this member has not applied are skipped, so the listener never sees them. May block on disk
+   * I/O.
    */
   default void skipping(long appliedIndex, long snapshotIndex, long snapshotRevision) {}
 

@@ -15,8 +15,8 @@ public enum Feature {
   /** Read-only members. An older leader would promote one like any learner. */
   READ_ONLY_MEMBERS(FeatureLevel.ENCRYPTION, "read-only members"),
   /**
-   * The automatic replacement of dead voting members. An older leader would not finish recording
-   * the replacement as a voter.
+   * The automatic replacement of a dead voting member with a learner. An older leader would not
+   * finish recording that learner as a voter.
    */
   REPLACEMENT(FeatureLevel.ENCRYPTION, "the replacement of dead members"),
   /** Schemas. Older members check no write, and cannot read the privilege to override a schema. */

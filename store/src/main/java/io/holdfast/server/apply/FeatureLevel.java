@@ -25,8 +25,9 @@ public enum FeatureLevel {
   /** The undo log of applications, and the time and message of a write in its log entry. */
   HISTORY(5, "+5+seal+roles+companions", "the history of applications"),
   /**
-   * Rollouts that give a change only to instances that start during a stage, and rollouts that fail
-   * if no instance has read a changed property.
+   * Two options of rollouts. With {@code --restart}, only instances that start during a stage get
+   * the change. With {@code --require-tried}, a rollout fails if no instance has read a changed
+   * property.
    */
   ROLLOUT_OPTIONS(6, "+6+seal+roles+companions", "rollouts with --restart or --require-tried"),
   /**

@@ -38,9 +38,9 @@ public record Precondition(List<Read> reads) {
   }
 
   /**
-   * Returns whether no key in the ranges has changed. A compacted revision counts as changed:
-   * members remove its deletions from their indexes at different times, and all must reach the same
-   * result.
+   * Returns whether no key in the ranges has changed. A range that was read before the compaction
+   * revision counts as changed. Members remove compacted deletions from their indexes at different
+   * times, so they could otherwise reach different results.
    */
   public boolean holdsIn(MvccStore store) {
     for (Read read : reads) {

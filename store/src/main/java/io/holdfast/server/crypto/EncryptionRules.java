@@ -10,8 +10,8 @@ import java.util.SortedSet;
  * The replicated encryption settings, on which all members agree. Immutable.
  *
  * @param ranges the prefixes that were selected for encryption
- * @param allRecords whether all {@link RecordKeys} are encrypted while any prefix is; otherwise
- *     only the values in drafts are
+ * @param allRecords whether all of Holdfast's own records ({@link RecordKeys}), such as rollouts
+ *     and schemas, are encrypted as soon as any prefix is; if false, only the values in drafts are
  * @param keyId the key for new values; empty if none has been used yet
  * @param keyIds all keys that were ever used, because some value may still need them
  */

@@ -6,8 +6,9 @@ import io.holdfast.server.mvcc.index.LazyLeaf;
 import java.util.function.Predicate;
 
 /**
- * Finds the lowest revision to compact to so that the earlier versions of some keys are removed. A
- * version is read only if it could raise that revision. Not thread-safe, but any thread may use it.
+ * Finds the lowest revision at which a compaction removes the replaced and deleted versions of some
+ * keys. To save reads, a version is loaded only if it could raise the revision found so far. Not
+ * thread-safe, but not tied to a particular thread.
  */
 public final class EarlierVersions {
   @FunctionalInterface

@@ -65,8 +65,9 @@ public final class PrefixIndex<T> {
   }
 
   /**
-   * Returns the indexed prefixes of a key, shortest first. It walks backward from the key, using
-   * the fact that the nearest preceding entry starts with all of these prefixes too.
+   * Returns the indexed prefixes of a key, shortest first. They all sort at or before the key, so
+   * the search walks backward from it. At an entry that is not a prefix of the key, it jumps back
+   * to the part that the two share, because no longer prefix can remain.
    */
   public List<byte[]> prefixesOf(byte[] key) {
     List<byte[]> found = new ArrayList<>();

@@ -7,9 +7,10 @@ import java.util.Optional;
 /**
  * Remembers the most recent {@code HashKV} results that clients were given. Thread-safe.
  *
- * <p>A compaction removes records that went into the hash at its revision, so afterwards that hash
- * can only be returned from memory. etcd computes it during each compaction. Here a compaction does
- * not read the history, so only hashes that were requested are known.
+ * <p>A client may ask for the hash of a revision again after a compaction at that revision. By then
+ * some of the hashed records are gone, so the same hash can only come from memory. etcd computes
+ * and keeps it during each compaction. Holdfast's compaction does not read the history, so only
+ * hashes that a client requested earlier are known.
  */
 final class ReportedHashes {
   static final int REVISIONS_MAX = 1024;

@@ -116,7 +116,10 @@ final class Account {
     above.charge(moreBytes, moreLayers);
   }
 
-  /** Returns the child of an ancestor that contains this account; null if it is not an ancestor. */
+  /**
+   * Returns the direct child of {@code ancestor} that is this account or contains it. Returns null
+   * if this account is not below {@code ancestor}.
+   */
   Account below(Account ancestor) {
     Account one = this;
     while (one != null && one.parent != ancestor) {

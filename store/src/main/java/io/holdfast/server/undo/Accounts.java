@@ -27,8 +27,8 @@ final class Accounts {
   private static final Key RESERVED = Key.of("holdfast/");
 
   /**
-   * The most layers that a typical application has. When a layer's history must be evicted, the
-   * account with the most layers is chosen for its size only if it has more than this.
+   * The most layers that a typical application has. When the undo log has too many layers, an
+   * account is not singled out for having the most of them unless it has more than this.
    */
   private static final int FEW_LAYERS = 32;
 
@@ -188,8 +188,8 @@ final class Accounts {
   }
 
   /**
-   * Returns the account of the application that loses a layer's history, to make room for this new
-   * layer.
+   * Chooses the application that must give up the history of one of its layers, to make room for
+   * this new layer. Returns that application's account.
    */
   Account yieldingTo(Key layer) {
     List<Account.Name> path = new ArrayList<>();

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
  * (docs/adr/0092).
  *
  * @param revision the history up to this revision is hidden
- * @param roles the roles that could read the prefix before, each with the lower revision up to
- *     which the history is hidden from it
+ * @param roles the exceptions: the roles that could read the prefix before the change of tenant.
+ *     Each maps to an earlier revision, and only the history up to that one is hidden from the role
  */
 record Handover(long revision, SortedMap<String, Long> roles) {
   static final Handover NONE = new Handover(0, Collections.emptySortedMap());

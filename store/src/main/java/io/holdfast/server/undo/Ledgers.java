@@ -111,16 +111,18 @@ final class Ledgers {
     if (!accounts.evictsByOwner()) {
       forget(application, UndoTable.FLOOR, floor);
     } else if (!exists(txn, application)) {
-      // The application has no keys now. If the running transaction has just deleted them, readers
-      // still see them, and the application cannot be restored to before this revision.
+      // The application has no keys left, so drop its record. If the running transaction has just
+      // deleted the keys, readers still see them. In that case, record that nothing before this
+      // revision can be restored.
       boolean visible = table.creationOfAKey(application).isPresent();
       forget(application, UndoTable.FORGOTTEN, visible ? revision : floor);
     }
   }
 
   /**
-   * Removes an application's record of its oldest restorable revision. Applications without such a
-   * record share one default, which is raised to at least {@code floor} instead.
+   * Removes an application's record of its oldest restorable revision. The application then falls
+   * back to a default that all applications without a record share. So that default is raised to at
+   * least {@code floor}, or evicted history would appear restorable.
    */
   private void forget(Key application, byte sharedFloor, long floor) {
     long before = table.revision(sharedFloor, UndoTable.NO_NAME).orElseThrow();

@@ -4,7 +4,7 @@ import io.holdfast.server.reserved.DefaultTtlLeases;
 import java.util.Optional;
 
 /**
- * The state of a key before an entry of the undo log.
+ * The state of a key before the change that one entry of the undo log describes.
  *
  * @param modRevision its mod revision; 0 if it did not exist
  * @param leased whether it was attached to a client's lease; see {@link #isLease}

@@ -26,16 +26,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The stored form of the undo log. Its version is the feature level.
+ * The stored form of the undo log. The format has no version of its own; it follows the feature
+ * level. Each line below shows a record's key, which starts with one letter, and then its value.
  *
  * <pre>
  * f                                 the floor of applications without a record
  * g                                 the same for those without keys; exists from feature level 7 on
- * d APPLICATION                     when it lost its last key; negative while that is unchecked
- * r ROOT                            an added root, and since when
+ * d APPLICATION                     the revision that deleted its last key; negated until verified
+ * r ROOT                            the revision since which this added root prefix is recorded
  * a APPLICATION                     the floor of its layers without a ledger
  * l LAYER                           a {@link Ledger}
- * h PREFIX                         a {@link Handover}; exists from feature level 9 on
+ * h PREFIX                          a {@link Handover}; exists from feature level 9 on
  * e length LAYER revision           an {@link UndoEntry}, by its first revision
  * u length LAYER revision NAME      an {@link Undo} of that entry
  * </pre>
@@ -125,9 +126,10 @@ public final class UndoTable {
   }
 
   /**
-   * Returns the oldest restorable revision of an application that has no record in the undo log. A
-   * record is dropped only while the application has no keys. So if it has a key, it has not
-   * changed since that key was created, and can be restored at least that far back.
+   * Returns the oldest restorable revision of an application that has no record in the undo log.
+   * Either it never had one, or the record was dropped while the application had no keys. Any
+   * change since then would have created a record. So if the application has a key, it can be
+   * restored at least back to that key's creation.
    */
   private long floorWithoutRecord(Key application) {
     long all = revision(FLOOR, NO_NAME).orElse(Long.MAX_VALUE);
@@ -239,7 +241,8 @@ public final class UndoTable {
   }
 
   /**
-   * Hides the existing history under a prefix from all but those of these roles that can read it.
+   * Hides the existing history under a prefix. Those of the given roles that can read a key under
+   * the prefix keep their access.
    */
   void handOver(Key prefix, Collection<Role> roles) {
     KeyRange keys = KeyRange.prefix(prefix.bytes());

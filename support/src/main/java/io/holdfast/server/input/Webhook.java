@@ -35,8 +35,8 @@ public record Webhook(
   public static final String PREFIX = RecordKeys.FOLDER + "webhooks/";
 
   /**
-   * The key prefix of webhook definitions, followed by the name. The word "secret" makes every
-   * release mask these values.
+   * The key prefix of webhook definitions; the webhook's name follows it. It contains the word
+   * "secret" because every release masks the values of keys with such a name.
    */
   public static final String DEFINITIONS = PREFIX + "secret/";
 
@@ -68,8 +68,9 @@ public record Webhook(
   private static final String FORMAT = "1";
 
   /**
-   * The format version of a webhook that uses profiles, a text format or newer events. Releases
-   * below feature level 10 would ignore those, so they must not be able to read it.
+   * The stored format version of a webhook that uses profiles, a text format or newer events.
+   * Releases below feature level 10 would silently ignore those settings. They do not know this
+   * version, so they cannot read such a webhook at all.
    */
   private static final String FORMAT_OF_LEVEL_10 = "2";
 

@@ -48,7 +48,10 @@ final class SpringValues {
           ChronoUnit.MICROS,
           ChronoUnit.NANOS);
 
-  /** Matches a composite duration such as {@code 1h 30m}, which only the scheduler reads. */
+  /**
+   * Matches a composite duration such as {@code 1h 30m}. Only the delays and rates of
+   * {@code @Scheduled} accept this form.
+   */
   private static final Pattern COMPOSITE =
       Pattern.compile(
           TIME_SUFFIXES.stream()
@@ -219,8 +222,8 @@ final class SpringValues {
   }
 
   /**
-   * Parses a URI as Spring does: it encodes what follows a scheme, and otherwise takes the text as
-   * it is.
+   * Parses a URI as Spring does. If the text has a scheme, illegal characters after it, such as
+   * spaces, are percent-encoded. Any other text is parsed as it is.
    */
   private static URI uri(String value) {
     int colon = value.indexOf(':');

@@ -21,8 +21,8 @@ final class ValueRule {
   static final String EMPTY = "must not be empty";
 
   /**
-   * The maximum number of digits to convert. That takes quadratic time, so longer numbers are left
-   * unchecked.
+   * The maximum number of digits in a number that is checked. Parsing a number takes quadratic
+   * time, so longer ones are left unchecked.
    */
   private static final int DIGITS_MAX = 10_000;
 
@@ -111,8 +111,9 @@ final class ValueRule {
   }
 
   /**
-   * Whether a boolean has an unknown word, such as {@code ture}, that is accepted and read as
-   * false. Only schemas that do not state their conversion rules accept such words.
+   * Whether a boolean property has an unknown word, such as {@code ture}, that is accepted and read
+   * as false. Such words are accepted only if the schema does not name the application's
+   * MicroProfile Config implementation.
    */
   boolean isReadAsFalse(String value) {
     return rules == ValueRules.UNSTATED

@@ -51,8 +51,9 @@ public record Claims(
     Optional<Evidence> said = Optional.ofNullable(listed.get(name));
     Optional<State> state = said.map(Evidence::state);
     String detail = said.map(Evidence::detail).orElse("");
-    // Libraries of earlier releases do not list rejected properties, so search the text of each
-    // rejection for the property's name or its document's key.
+    // Earlier releases of the client library report a rejection only as text, not as the state of a
+    // property. So search each rejection's text for the property's name, or for the key of the
+    // document that sets the property.
     if (state.equals(Optional.of(State.REJECTED)) || !hasStates || source.isEmpty()) {
       Optional<String> reason = reasonFor(name, source);
       if (reason.isPresent()) {

@@ -108,7 +108,8 @@ public record InstanceTable(
   /**
    * Instances that report the same property states, and so are evaluated together.
    *
-   * @param confirmed the newest revision of a stored value that they have received
+   * @param confirmed the newest revision at which one of the listed properties was written and that
+   *     these instances have received; 0 if none is certain
    */
   private record Cohort(Claims claims, long confirmed, boolean plausible) {}
 

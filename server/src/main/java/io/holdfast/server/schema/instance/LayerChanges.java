@@ -42,7 +42,8 @@ final class LayerChanges {
   private void add(KeyValue pair) {
     created.merge(pair.createRevision(), 1L, Long::sum);
     lastPut = Math.max(lastPut, pair.modRevision());
-    // A key with a content type may be a document, whatever its name.
+    // Note when a document, such as a YAML file, was last written. A key that stores a content type
+    // counts too, because the key that it describes may be a document whatever its name.
     if (CompanionKey.owner(pair.key()).isPresent()
         || StoredDocument.of(Key.of(pair.key()).toString(), Optional.empty()).isPresent()) {
       lastPutOfDocument = Math.max(lastPutOfDocument, pair.modRevision());
@@ -62,8 +63,9 @@ final class LayerChanges {
   }
 
   /**
-   * Whether keys were deleted since a revision. Returns false if that revision is compacted,
-   * because configuration that has not changed for long is often older than the last compaction.
+   * Whether keys were deleted since a revision. If that revision is compacted, the answer is
+   * unknown and this returns false. That case is normal: configuration that rarely changes is often
+   * older than the last compaction.
    */
   private boolean lostKeysSince(long revision) {
     return deletedSince.computeIfAbsent(

@@ -19,7 +19,10 @@ public record Finding(String key, String property, String message, boolean viola
     WITHOUT_EFFECT,
     /** A value that a source with a higher priority overrides. A write returns this warning. */
     OVERRIDDEN,
-    /** A value that is invalid if it is read. A write returns this warning. */
+    /**
+     * An invalid value of a property that the application may never read. A write returns this
+     * warning.
+     */
     ADVISORY,
     /** A boolean that is neither true nor false. A write returns this warning. */
     UNKNOWN_BOOLEAN,
@@ -47,8 +50,9 @@ public record Finding(String key, String property, String message, boolean viola
   public static final String IF_READ = ", if the application reads it";
 
   /**
-   * The warning for a boolean with an unknown word. Only schemas from earlier releases of the
-   * client library accept such a value.
+   * The warning for a boolean with an unknown word. Such a value is accepted only if the schema
+   * does not name the application's MicroProfile Config implementation. That happens with an
+   * unknown implementation, or with a schema from an earlier release of the client library.
    */
   public static final String READ_AS_FALSE = "is neither true nor false, and is read as false";
 

@@ -46,8 +46,8 @@ public record Plans(MemberContext member, SchemaCache cache) implements PlanServ
       return plan;
     }
     Set<String> secret = new HashSet<>(plan.secrets().keys());
-    // The plan sees only the last value of each key, so values that a later revision overwrites are
-    // searched for secrets separately.
+    // The plan sees only the last value of each key. If several steps write the same key, search
+    // the earlier values for secrets separately.
     Set<Octets> later = new HashSet<>();
     List<Map<Octets, Optional<StoredValue>>> replaced = new ArrayList<>();
     List<Map<Octets, Optional<StoredValue>>> outside = new ArrayList<>();
@@ -110,9 +110,10 @@ public record Plans(MemberContext member, SchemaCache cache) implements PlanServ
   }
 
   /**
-   * Returns the parent folders that all written keys have in common, starting with the empty
-   * prefix. An application may read its keys from a root prefix that the store does not know, so
-   * each of these folders is tried as that root in the search for secrets.
+   * Returns the prefixes up to a slash that all written keys share, starting with the empty one:
+   * for {@code a/b/x} and {@code a/b/y}, also {@code a/} and {@code a/b/}. The search for secrets
+   * tries each as the root prefix of the layers, because an application may use a root that the
+   * store does not know.
    */
   private static List<String> commonFolders(List<Map<Octets, Optional<StoredValue>>> steps) {
     Optional<String> common =

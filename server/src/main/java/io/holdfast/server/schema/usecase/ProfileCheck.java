@@ -79,9 +79,10 @@ public record ProfileCheck(FeatureContext context) implements WriteCheck {
   }
 
   /**
-   * Whether existing keys show that a profile is not a typo. In general, any key in the profile's
-   * layer does. An application that was created explicitly has a key equal to the prefix of each of
-   * its layers, and then only that key is proof.
+   * Whether existing keys show that a profile is not a typo. Usually any key in the profile's layer
+   * shows that. An application that was created explicitly has a marker key for each layer, equal
+   * to the layer's prefix, such as {@code config/shop,prod/}. For such an application, only the
+   * marker key counts.
    */
   private static boolean isKnown(MvccStore store, Use use) {
     PinnedView view = PinnedView.of(store);

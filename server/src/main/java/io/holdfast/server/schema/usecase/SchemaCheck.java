@@ -202,8 +202,9 @@ public final class SchemaCheck implements WriteCheck {
   }
 
   /**
-   * Returns the shared layer that a write changes, if all refusals come from the schemas of
-   * applications that merely read that layer.
+   * Returns the shared layer that a write changes, if the write violates only schemas of
+   * applications that merely read that layer. Whoever may write the whole layer may override such
+   * violations.
    */
   private static Optional<String> vetoedLayer(List<FullCheck.Result> results) {
     List<Optional<String>> vetoed =
@@ -224,8 +225,8 @@ public final class SchemaCheck implements WriteCheck {
   }
 
   /**
-   * Returns the warnings for the response to a write. Findings without a note for the writer appear
-   * only in {@code holdfast schema check}.
+   * Returns the warnings for the response to a write. Only some kinds of findings are included (see
+   * {@link Finding#noteForWriter}); {@code holdfast schema check} shows the others.
    */
   private static List<String> warningsForWriter(List<FullCheck.Result> results) {
     return results.stream()

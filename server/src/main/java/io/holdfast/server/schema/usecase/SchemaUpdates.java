@@ -39,8 +39,9 @@ final class SchemaUpdates implements AppliedListener {
   }
 
   /**
-   * Updates the schema index right after a write through this member, because the client gets its
-   * response before the listeners run.
+   * Updates the schema index right after a write that this member has received. Waiting for the
+   * {@link AppliedListener} callbacks would be too late, because the client gets its response
+   * before they run.
    *
    * @param deletedTargets the keys or prefixes whose schemas the write may have deleted
    */

@@ -105,8 +105,8 @@ public record SchemaUseCases(
   public record Verdict(List<Finding> findings, boolean checked) {}
 
   /**
-   * Returns a copy for use within one API call. Its memory use is charged to that call's
-   * reservation, and its work stops when the call ends.
+   * Returns a copy for use within one API call. The memory that it uses counts toward the memory
+   * reserved for that call's response, and its work stops when the call ends.
    */
   public SchemaUseCases within(ResponseMemory other) {
     return new SchemaUseCases(member, keyValues, leases, work, cache, others, Optional.of(other));
@@ -301,8 +301,8 @@ public record SchemaUseCases(
   }
 
   /**
-   * Returns, for each application prefix, whether it is known to follow Spring's or SmallRye
-   * Config's rules.
+   * Returns, for each application prefix, which framework's configuration rules the application
+   * follows (Spring Boot's or SmallRye Config's), as far as the store knows.
    */
   public CompletionStage<Response<List<KnownDialect>>> dialects(
       Caller caller, List<String> targets) {

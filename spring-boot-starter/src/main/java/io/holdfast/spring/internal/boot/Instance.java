@@ -200,8 +200,9 @@ final class Instance {
   }
 
   /**
-   * Called when another context of the hierarchy fails to start. If this instance's own contexts
-   * are ready and it was only waiting for that one, it stops as a failed start.
+   * Called when another context of the hierarchy fails to start. If all of this instance's own
+   * contexts are ready and it was only waiting for the failed one, the instance stops and its start
+   * counts as failed.
    */
   void nextContextFailed() {
     if (!ready.get() && areAllReady()) {

@@ -7,11 +7,12 @@ import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Closes connections after the application's beans are destroyed. A scheduler waits for its jobs
- * while it is destroyed, and has no declared dependency on the connection that they use.
+ * Closes connections to the store only after the application's beans are destroyed, because a bean
+ * may use one without declaring a dependency on it. For example, a scheduler waits for its running
+ * jobs while it is destroyed, and those may still need a connection.
  *
- * <p>Spring destroys beans in the reverse order of their creation, and creates a post-processor
- * before all ordinary beans.
+ * <p>This class is a post-processor so that it is destroyed late: Spring creates post-processors
+ * before all ordinary beans, and destroys beans in the reverse order.
  */
 public final class LateShutdown implements BeanFactoryPostProcessor, DisposableBean {
   private final Deque<Runnable> steps = new ConcurrentLinkedDeque<>();

@@ -49,8 +49,9 @@ final class Precedence {
   }
 
   /**
-   * Spring appends the sources of a parent to those of its child. If both have loaded the same
-   * file, this moves the store and the sources that override it above that file again.
+   * Keeps the store above the configuration files in a child context. Spring appends the parent's
+   * property sources to the child's, so a file that both have loaded would override the parent's
+   * store. This moves the store, and the sources that override it, above that file.
    */
   static void inherit(
       PropertySource<?> store, MutablePropertySources parent, MutablePropertySources child) {

@@ -100,8 +100,8 @@ public final class SpringSettings {
           Binder.get(environment).bind(key, Bindable.listOf(String.class)).orElse(List.of());
       return Optional.of(String.join(",", entries));
     }
-    // SettingReader also asks for each key with a leading byte order mark. Such a key is looked up
-    // only in its exact spelling.
+    // SettingReader also asks for each key with a leading byte order mark, which the first name in
+    // a file may have. Look such a key up only in its exact spelling, without relaxed names.
     boolean marked = key.charAt(0) > 'z';
     if (isOffInTest(key)
         || (marked

@@ -112,8 +112,9 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   }
 
   /**
-   * Waits until the current values replace the earlier ones that the application fell back to at
-   * startup. The wait is bounded, because a setter may wait for the rest of the startup.
+   * Waits until the store's current values are applied, after the application has started with the
+   * values of its last successful start. The wait has a time limit, because applying the values may
+   * call a setter that itself waits for startup to finish.
    */
   private void awaitCurrentValues() {
     long deadlineNanos = System.nanoTime() + CATCH_UP.toNanos();
@@ -158,8 +159,9 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
   }
 
   /**
-   * Reports a property as rejected for as long as {@code problem} returns a reason why its value is
-   * only partly in use.
+   * Reports a property as rejected while only a part of its value is in use, such as a feature flag
+   * document with some invalid flags. {@code problem} returns the reason, or empty if the whole
+   * value is in use.
    */
   public void reportPartialUse(String property, Supplier<Optional<String>> problem) {
     applier.reportPartialUse(property, problem);

@@ -26,8 +26,8 @@ final class TestLocksAutoConfiguration {
   }
 
   /**
-   * Matches in a test. It is evaluated after the bean condition, because it reads the stacks of all
-   * threads.
+   * Matches if the application runs in a test. Finding that out may read the stacks of all threads,
+   * so this condition is evaluated only after {@code @ConditionalOnMissingBean}.
    */
   static final class InTest implements ConfigurationCondition {
     @Override

@@ -150,8 +150,8 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   private final class RefreshListener implements ApplicationListener<ContextRefreshedEvent> {
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
-      // Install the SpEL guard in new child contexts now. Spring registers bean factories by
-      // context ID, so a child can be found only until another takes its ID.
+      // Install the ExpressionGuard in new child contexts now. They are found in Spring's static
+      // map of bean factories by context ID, where a later context with the same ID replaces them.
       updater.source().provenance().guardChildren();
       updater
           .contexts()
@@ -249,7 +249,8 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
       updater.source().lookups.creating(() -> factory.isCurrentlyInCreation(name));
     }
     if (definition(name).filter(RootBeanDefinition::isSingleton).isPresent()) {
-      // A constructor gets its values during instantiation, and so do fields after AOT processing.
+      // Remember the stored values before the bean is instantiated, because that is when its
+      // constructor reads them. In AOT-generated code, its fields are injected then too.
       INSTANTIATED.get().put(name, updater.source().current());
     }
     return null;
@@ -324,8 +325,9 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   }
 
   /**
-   * Treats the package of a bean found by component scanning as the application's own code. After
-   * AOT processing, such a bean is recognized by its unqualified bean name.
+   * If component scanning has found a bean, treats its package as the application's own code. In
+   * AOT-generated code, a bean counts as scanned if it is a {@code @Component} without a factory
+   * method and its bean name has no dot.
    */
   void noteIfScanned(String name, RootBeanDefinition definition, Class<?> type) {
     if (factory.getBeanDefinition(name) instanceof ScannedGenericBeanDefinition

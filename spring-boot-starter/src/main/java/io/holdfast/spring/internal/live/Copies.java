@@ -24,9 +24,10 @@ final class Copies {
   private static final int SHORTEST = 3;
 
   /**
-   * Matches text that could start a SpEL expression: an opening brace that follows a hash sign, or
-   * would after the value is split or joined. It captures up to the next closing brace, comma or
-   * placeholder.
+   * Matches a part of a value that could start a SpEL expression. That is an opening brace after a
+   * hash sign, or one that could end up after a hash sign when the application splits or joins
+   * values, such as a brace at the start or after a comma. The capture runs up to the next closing
+   * brace, comma or placeholder.
    */
   private static final Pattern OPENING =
       Pattern.compile("(?:^|[#}:,])\\s*+(?=(\\{(?:(?!\\\\*+\\$|[^{]\\{)[^,}]){0,64}+\\}?))");

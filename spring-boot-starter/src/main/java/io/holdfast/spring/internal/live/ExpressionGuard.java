@@ -116,8 +116,8 @@ public final class ExpressionGuard
       forEachTemplate(provenance::checkNoLiteralIn);
     }
     checkDefinitions(configurers);
-    // If another value resolver runs first, the guard gets texts that may already contain stored
-    // values, and cannot treat them as the application's own.
+    // The guard needs each text before its placeholders are resolved, to tell the application's own
+    // text from stored values. It cannot get that if another value resolver runs first.
     if (factory.hasEmbeddedValueResolver()) {
       provenance.expectUnknownTemplates();
       return;

@@ -232,8 +232,8 @@ final class GroupTarget implements Target {
       return rebinding.get().orElseThrow().instantiate();
     }
     Object empty = BeanUtils.instantiateClass(type);
-    // Autowire the new object as Spring did the bean: a value from @Value is the default of a
-    // property that is not bound.
+    // Inject the new object's @Value members, as Spring did for the real bean. An injected value
+    // stays if no property is bound to that field, so it acts as the default.
     if (!scoped && !beans.injectedMembers(type, Optional.empty()).isEmpty()) {
       beans.factory.autowireBean(empty);
     }
@@ -261,8 +261,8 @@ final class GroupTarget implements Target {
     List<StartupRead> users = new ArrayList<>(instances.creation(title()));
     users.addAll(use.users(update.change.before, title()));
     for (Change.Effect effect : beans.pools.remaining(beanName, update.effects)) {
-      // Select the field that holds this changed property. Also select each field that differs
-      // although no changed property maps to it, because a setter may have derived it.
+      // Find the fields that this changed property may affect: the one that holds it, and any whose
+      // value has changed without a changed property of its own, as when a setter computes it.
       List<Field> fields =
           Fields.of(type).stream()
               .filter(

@@ -44,8 +44,9 @@ final class LibraryUse {
           Pattern.COMMENTS);
 
   /**
-   * The properties that Eureka's refresh-scoped beans read again, except the zone, which the load
-   * balancer keeps.
+   * Matches the Eureka properties that take effect when Eureka's refresh-scoped beans are
+   * recreated. Those of the zone and region are excluded, because the load balancer keeps the zone
+   * that it has read.
    */
   private static final Pattern OF_EUREKA =
       Pattern.compile("eureka\\.(?!instance.metadatamap.zone|client.(availabilityzones|region)).*");
@@ -63,7 +64,10 @@ final class LibraryUse {
   private final Class<?> type;
   private final Rebinding rebinding;
 
-  /** Analyzes which fields startup code reads, counting the library's code as the application's. */
+  /**
+   * Finds which fields are read during startup. Unlike the application's own {@link StartupCode},
+   * this one also analyzes the library's classes.
+   */
   private final StartupCode code = new StartupCode(new Lookups());
 
   private final Map<String, StartupRead> users = new HashMap<>();
@@ -174,8 +178,9 @@ final class LibraryUse {
 
   /**
    * Returns whether bytecode analysis can tell which properties the bean {@code user} reads from
-   * the library's properties bean. It cannot if the properties bean is passed between the code of
-   * different vendors.
+   * the library's properties bean. If {@code user} holds that bean, its class must be among the
+   * analyzed code. Otherwise the library itself must have created {@code user}, because the
+   * application may have passed the properties on to code that is not analyzed.
    */
   private boolean isExamined(String user) {
     return singleton(user)

@@ -32,8 +32,8 @@ final class LiveFactory implements ObjectFactory<Live<?>> {
   }
 
   /**
-   * Registers the factory as a resolvable dependency. As a bean, it would fail for code that asks
-   * for all beans.
+   * Registers the factory as a resolvable dependency, not as a bean. It needs an injection point,
+   * so as a bean it would fail when code asks for all beans.
    */
   static void register(BeanTracker beans) {
     beans.factory.registerResolvableDependency(Live.class, new LiveFactory(beans));

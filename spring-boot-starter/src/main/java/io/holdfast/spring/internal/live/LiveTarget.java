@@ -64,8 +64,9 @@ final class LiveTarget implements Target {
     Object value = update.withNewValues(evaluation);
     if (declaration instanceof Declaration.Group
         && !update.effects.stream().allMatch(effect -> update.read.contains(effect.uniform()))) {
-      // Bind the old values too. A deleted list or map entry is not read with the new values, so
-      // only this shows whether the object depends on it.
+      // Bind the old values too, to record which properties they read. Binding the new values does
+      // not read a deleted list or map entry, so it cannot show that the object depended on that
+      // entry.
       update.withOldValues(evaluation);
       if (update.effects.stream().noneMatch(effect -> update.read.contains(effect.uniform()))) {
         return;

@@ -95,8 +95,9 @@ final class NameOrder {
   private record Place(int inDocuments, int inFiles, String name) {}
 
   /**
-   * Returns the position of a property that is stored as its own key. If the application's files
-   * have it, it goes before the first stored document entry that follows it in those files.
+   * Returns the sort position of a property that is stored as its own key, not in a document. If
+   * the application's files define it too, their order is kept. For example, if they list {@code a}
+   * before {@code b}, the key {@code a} goes before the entry {@code b} of a stored document.
    */
   private Place placeOfKey(String name, NameOrder documents, NavigableMap<Integer, String> shared) {
     int inFiles = nearest(name);
@@ -122,8 +123,10 @@ final class NameOrder {
   }
 
   /**
-   * Returns the position of a name or, if it has none, that of its longest known prefix. A new map
-   * entry thus precedes the others, and a new property within an entry does not move that entry.
+   * Returns the position of a name or, if it has none, that of its longest known prefix. For
+   * example, if only {@code map.a.x} is known, a new {@code map.b.x} gets the position of
+   * {@code map} and precedes the known entries. A new {@code map.a.y} gets that of {@code map.a},
+   * so that entry does not move.
    */
   private int nearest(String name) {
     return find(name)

@@ -102,8 +102,9 @@ final class PoolCredentials implements Target {
   }
 
   /**
-   * Tests new credentials, and throws if they fail. Returns false instead if they may belong to a
-   * new URL, which only a restart applies.
+   * Returns true if new credentials open a connection, and throws if they do not. If the JDBC URL
+   * has changed too, a failure returns false instead: the credentials may be meant for the new URL,
+   * which the pool uses only after a restart.
    */
   private boolean verify(Login next, Update update) {
     Optional<String> failure = pool.check.failureOf(next);

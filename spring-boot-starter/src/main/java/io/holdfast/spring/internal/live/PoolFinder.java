@@ -168,7 +168,8 @@ final class PoolFinder implements BeanPostProcessor {
     }
     DataSourceSettings origin = settings.get(bean);
     List<String> users = usersOf(bean).toList();
-    // The credentials are live only if pools alone use them: another bean may have copied them.
+    // New credentials need no restart only if every bean that uses these DataSourceProperties is a
+    // pool created from them. Any other bean may have copied the old credentials.
     boolean onlyPools =
         !users.isEmpty()
             && users.stream()

@@ -203,8 +203,8 @@ public final class PropertyEvidence {
   }
 
   /**
-   * Returns the states of the properties that a rollout changes. A key with a whole document is
-   * included only if the application reads its text.
+   * Returns the states of the properties that a rollout changes. A key that holds a whole document,
+   * such as a YAML file, is included only if the application reads that key's text as one property.
    *
    * @param concerned the rollout's properties, each with the key that overrides it, if any
    */

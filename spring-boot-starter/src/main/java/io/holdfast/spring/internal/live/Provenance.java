@@ -217,9 +217,9 @@ public final class Provenance {
   }
 
   /**
-   * Checks a stored value if this version of Spring does not let {@link ExpressionGuard} see every
-   * evaluation. Anything but plain text is then allowed only in a placeholder that a guarded bean
-   * factory is resolving.
+   * The fallback check of a stored value, for versions of Spring in which {@link ExpressionGuard}
+   * cannot see every SpEL evaluation. A value that is more than plain text may then replace a
+   * placeholder only if a bean factory with that guard is resolving the placeholder.
    */
   private void checkWithoutGuard(Origin origin, StoredProperty property) {
     refusalWithoutGuard(origin.name(), property)
@@ -249,8 +249,8 @@ public final class Provenance {
   }
 
   /**
-   * Returns false for a stack frame that creates a bean. Its callers are resolving other
-   * placeholders, so the search of the stack stops there.
+   * Returns false for the class of a stack frame that creates a bean. The search of the stack stops
+   * there, because the frames further out work on other beans and their placeholders.
    */
   private static boolean isAboveBeanCreation(String type) {
     return !type.endsWith(".AbstractAutowireCapableBeanFactory");
@@ -363,9 +363,10 @@ public final class Provenance {
       traced.assume(state.ofTemplate.values(), state.expandsAgain);
     }
     traced.assume(state.ofEnvironment, false);
-    // The application may have copied a stored value into the text, so search it for the values
-    // read earlier. If the text is fully explained by its template (the text before placeholders
-    // were resolved), only a value that contains the template can be its source.
+    // The application may have copied a stored value into this text, so search it for the stored
+    // values read earlier. If the text was traced exactly from its template (its form before
+    // placeholders were resolved), only the template itself can be such a copy. Then search only
+    // for the values that contain the template.
     copies
         .all()
         .filter(copy -> exact.isEmpty() || copy.expanded().contains(state.template.orElseThrow()))

@@ -53,8 +53,9 @@ public final class Refresh {
   }
 
   /**
-   * Stands for an action that has failed while a change was applied, such as recreating a bean. It
-   * is retried when a rejected property changes, or one that matches {@code inputs}.
+   * A {@link Target} that represents an action that has failed while a change was applied, such as
+   * recreating a bean. The action is retried when one of the rejected properties changes, or a
+   * property that matches {@code inputs}.
    */
   record Step(String title, Predicate<String> inputs) implements Target {
     @Override

@@ -111,8 +111,8 @@ public final class ScopedBean {
     factory = creator;
     Progress.Phase phase = progress.phase();
     Values values = beans.updater.source().current();
-    // A change that another thread is applying cannot know what this new bean reads, so the bean is
-    // recreated afterwards.
+    // If this is the bean's first instance and another thread is applying a change, that thread
+    // cannot know yet which properties the bean reads. So recreate the bean after the change.
     boolean unknown = created.isEmpty() && phase.isOfAnotherThread();
     destruction = Optional.empty();
     Object instance = ScopedCreation.run(this, creator);

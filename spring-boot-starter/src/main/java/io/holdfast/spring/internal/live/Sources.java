@@ -56,8 +56,9 @@ record Sources(
       ConfigurableEnvironment environment, String name, PropertySource<?> below) {
     String list =
         ListNames.elements(name).stream().findFirst().map(ListNames.Element::list).orElse(name);
-    // Pass a copy of the name. Boot reuses the string for its lookup, and Values.isEnumerated would
-    // recognize the original instance as coming from a listing of all names.
+    // Pass a copy of the name, because Boot would look up this very String instance.
+    // Values.isEnumerated compares by identity, and would mistake the lookup for part of an
+    // iteration over all properties.
     @SuppressWarnings("UnnecessaryStringBuilder")
     ConfigurationPropertyName whole =
         ConfigurationPropertyName.adapt(
@@ -86,9 +87,9 @@ record Sources(
   }
 
   /**
-   * Returns the stored properties that are ignored, such as {@code spring.profiles.active}. Those
-   * whose value another source has too are omitted, as is usual after importing the application's
-   * file.
+   * Returns the stored properties that are ignored, such as {@code spring.profiles.active}. A
+   * property is left out if another source has the same value. That is common after the
+   * application's own file was imported into the store.
    */
   Stream<String> ignoredIn(ConfigSnapshot snapshot) {
     return snapshot.listedNames().stream()

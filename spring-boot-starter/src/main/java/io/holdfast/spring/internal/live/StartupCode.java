@@ -271,8 +271,8 @@ final class StartupCode {
   }
 
   /**
-   * Returns whether a method implements a library's method, which the library may call once or for
-   * each use.
+   * Returns whether a method of the application overrides or implements a method of a library's
+   * type. It is unknown whether the library calls it only once at startup, or at each use.
    */
   private boolean isCalledByLibrary(Method method, Class<?> bean) {
     return isOwn(method.getDeclaringClass())

@@ -55,8 +55,9 @@ final class TracedText {
   private static final Pattern RESERVED = Pattern.compile("[" + NUMBER + "-" + RANDOM + "]");
 
   /**
-   * Stands for a value that cannot be predicted, such as that of a randomly named property. The
-   * SpEL check rejects this text wherever it appears.
+   * The text that replaces a placeholder whose name is partly random, as in
+   * {@code ${a.${random.int}}}. Its value cannot be predicted, so this assumes the worst: the SpEL
+   * check rejects this text wherever it appears.
    */
   private static final String ANYTHING = "#{'\"(";
 
@@ -74,8 +75,9 @@ final class TracedText {
   private final List<Span> spans;
 
   /**
-   * Matches of stored values that consist only of word characters. They may be coincidences, so
-   * they count as stored only where they cover a whole word of the text.
+   * The places in the text where a stored value of only word characters was found. Such a match may
+   * be a coincidence, like {@code on} in {@code connection}, so it counts as stored only if it
+   * covers a whole word.
    */
   private final List<Span> inWords = new ArrayList<>();
 

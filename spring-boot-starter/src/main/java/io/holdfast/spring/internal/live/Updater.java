@@ -23,7 +23,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Connects the beans and the Environment of a Spring application to the loop that applies changes.
+ * The Spring-specific part of applying a configuration change: updates the {@code Environment} and
+ * the beans. The framework-independent {@code ChangeLoop} decides when, and with which values.
  */
 public final class Updater implements Adapter {
   private static final System.Logger LOG = System.getLogger(Updater.class.getName());

@@ -97,8 +97,9 @@ final class Values {
   }
 
   /**
-   * Creates a marker that is recorded instead of the values that one refresh-scoped bean has read.
-   * {@link #differsIn} is always false for it, because that bean is recreated and needs no restart.
+   * Creates a dummy {@code Values} that is recorded for the reads of one refresh-scoped bean,
+   * instead of the real values. {@link #differsIn} is always false for it, so those reads never
+   * call for a restart: the bean is recreated after a change.
    */
   static Values marker() {
     return new Values(ConfigSnapshot.EMPTY, new Values(ConfigSnapshot.EMPTY), true);

@@ -83,16 +83,17 @@ final class Expressions {
   }
 
   /**
-   * Returns which SpEL restriction applies to a stored value at this placeholder, such as that for
-   * a quoted string. It is found by running the SpEL check on sample values.
+   * Returns how a stored value at this placeholder is restricted so that it cannot inject SpEL
+   * code. For example, a value inside single quotes must not end the string. The restriction is
+   * found by testing which sample values the SpEL check rejects there.
    */
   private static Optional<Trait> guardOf(String expression, Placeholder placeholder) {
     String before = expression.substring(0, placeholder.start());
     String after = expression.substring(placeholder.end());
     Predicate<String> rejects = value -> SpelText.check(before, value, after).isPresent();
     if (rejects.test("(")) {
-      // The placeholder is outside quotes. Restrict its value to an operand, such as a number,
-      // unless a bare word is accepted here too, as it is for a map key.
+      // The placeholder is in a SpEL expression, outside quotes, so its value must be an operand
+      // such as a number. Declare no restriction if a bare word is accepted too, as for a map key.
       return Optional.of(Trait.OPERAND).filter(any -> rejects.test("word"));
     }
     return Optional.of(

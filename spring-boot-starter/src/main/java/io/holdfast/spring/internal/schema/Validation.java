@@ -66,7 +66,10 @@ final class Validation {
                     && one.getAnnotationsByType(ConvertGroup.class).length == 0);
   }
 
-  /** Records the constraints on a class, or on a getter that computes its value, as unchecked. */
+  /**
+   * Records that the store cannot check the constraints on an element. Called for a class, or for a
+   * getter that computes its value.
+   */
   static void skip(AnnotatedElement place, String name, Unchecked unchecked) {
     for (Annotation annotation : place.getAnnotations()) {
       if (annotation instanceof GroupSequence
