@@ -30,8 +30,8 @@ final class OverridingFiles {
   }
 
   /**
-   * Returns the warning for one file that overrides the store, if any. A file without
-   * {@code config_ordinal} inherits the ordinal of the source that gives its location, such as an
+   * Returns the warning for one file that overrides the store, if any. A file without {@code
+   * config_ordinal} inherits the ordinal of the source that gives its location, such as an
    * environment variable. That may be intended, so such a file gets a warning only if it hides a
    * different stored value.
    */

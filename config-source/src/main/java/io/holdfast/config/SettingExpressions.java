@@ -23,8 +23,8 @@ final class SettingExpressions {
 
   /**
    * The last segments of the names of secret settings, such as {@code .password}. Matching by
-   * suffix also covers the settings of additional sources, under
-   * {@code holdfast.config.more.<name>}.
+   * suffix also covers the settings of additional sources, under {@code
+   * holdfast.config.more.<name>}.
    */
   private static final List<String> SECRETS =
       Stream.concat(

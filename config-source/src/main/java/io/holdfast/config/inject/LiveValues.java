@@ -142,8 +142,8 @@ final class LiveValues {
   }
 
   /**
-   * Tracks an injection point only to find out which properties it depends on. Unlike with
-   * {@code add}, it is not registered as a value that the application requires.
+   * Tracks an injection point only to find out which properties it depends on. Unlike with {@code
+   * add}, it is not registered as a value that the application requires.
    */
   void trace(ValuePoint point) {
     if (points.add(point)) {
@@ -274,8 +274,8 @@ final class LiveValues {
   /**
    * Makes the runtime inject the validated new values into the beans that it creates from now on.
    * Config lookups already return them. An injection point that was first seen while the change was
-   * being validated may have got an outdated value, so it is read again, and added to
-   * {@code renewals} if the change affects it.
+   * being validated may have got an outdated value, so it is read again, and added to {@code
+   * renewals} if the change affects it.
    *
    * @param inputs receives the properties that each value depends on, before and after the change
    */

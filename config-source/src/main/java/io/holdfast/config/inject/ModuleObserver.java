@@ -10,9 +10,8 @@ import java.util.Set;
 
 /**
  * Observes the startup event of the module that contains the class {@code ofModule}. It implements
- * {@code ObserverMethod} by hand, because an observer built with CDI's
- * {@code ObserverMethodConfigurator} ignores the overload of {@code notify} that WildFly calls in
- * an EAR.
+ * {@code ObserverMethod} by hand, because an observer built with CDI's {@code
+ * ObserverMethodConfigurator} ignores the overload of {@code notify} that WildFly calls in an EAR.
  */
 record ModuleObserver(Class<?> ofModule, int priority, Runnable action)
     implements ObserverMethod<Startup> {

@@ -64,9 +64,9 @@ public interface Schemas {
    * as far as the store knows. Each component is {@code spring}, {@code smallrye} or empty.
    *
    * @param published the dialect according to its schema or a running instance
-   * @param presumed the fallback if none is published: the dialect that a command such as
-   *     {@code holdfast apply} has recorded in the store, or else one inferred from the
-   *     application's property names
+   * @param presumed the fallback if none is published: the dialect that a command such as {@code
+   *     holdfast apply} has recorded in the store, or else one inferred from the application's
+   *     property names
    */
   record ApplicationDialect(String published, String presumed) {}
 

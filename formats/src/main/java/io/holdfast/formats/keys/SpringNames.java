@@ -153,8 +153,8 @@ public final class SpringNames {
   }
 
   /**
-   * Returns the name of a nested property: {@code a} and {@code b} give {@code a.b}, while
-   * {@code a} and {@code [0]} give {@code a[0]}.
+   * Returns the name of a nested property: {@code a} and {@code b} give {@code a.b}, while {@code
+   * a} and {@code [0]} give {@code a[0]}.
    */
   public static String child(String parent, String member) {
     return parent.isEmpty() || member.isEmpty() || member.startsWith("[")

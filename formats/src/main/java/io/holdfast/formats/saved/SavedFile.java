@@ -23,11 +23,11 @@ import java.util.Set;
  * The content of an application's local cache.
  *
  * <p>The file begins with {@code holdfast-config}, a byte for the format's version and one for
- * whether the rest is encrypted. The rest is checksummed or encrypted by
- * {@link SavedValuesEnvelope}, and has three sections. The first holds the application's layers,
- * the time and revision of the values, and each property with its visibility. The second holds the
- * store's keys, and has its own version. The third holds the order of the entries in stored files
- * such as {@code application.yaml}.
+ * whether the rest is encrypted. The rest is checksummed or encrypted by {@link
+ * SavedValuesEnvelope}, and has three sections. The first holds the application's layers, the time
+ * and revision of the values, and each property with its visibility. The second holds the store's
+ * keys, and has its own version. The third holds the order of the entries in stored files such as
+ * {@code application.yaml}.
  *
  * <p>Earlier releases read only the first section, so an application that is rolled back to one of
  * them can still use its cache.

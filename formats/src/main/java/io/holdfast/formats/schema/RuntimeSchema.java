@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
  * Each name is followed by {@code =} and its type, which is {@code fixed} for a build-time setting.
  * After the type come an enum's constants in parentheses, {@code []} for a list, {@code ?} if the
  * value may be empty, {@code ~} if a change needs no restart, {@code #} with a number that all
- * names of one setting share, {@code !} for {@link Trait#ADVISORY}, and {@code %} for
- * {@link Trait#NO_PLUS_HEX}. Malformed text is ignored.
+ * names of one setting share, {@code !} for {@link Trait#ADVISORY}, and {@code %} for {@link
+ * Trait#NO_PLUS_HEX}. Malformed text is ignored.
  *
  * @param sections maps the first two segments of a name, such as {@code quarkus.log}, to the tree
  *     of the settings under them

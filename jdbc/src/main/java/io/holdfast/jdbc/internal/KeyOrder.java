@@ -3,9 +3,8 @@ package io.holdfast.jdbc.internal;
 import org.h2.value.CompareMode;
 
 /**
- * Orders text as the store orders keys: by its UTF-8 bytes, which is by code points.
- * {@link String#compareTo} differs: it puts characters above U+FFFF before those from U+E000 to
- * U+FFFF.
+ * Orders text as the store orders keys: by its UTF-8 bytes, which is by code points. {@link
+ * String#compareTo} differs: it puts characters above U+FFFF before those from U+E000 to U+FFFF.
  */
 final class KeyOrder extends CompareMode {
   KeyOrder() {

@@ -95,9 +95,9 @@ final class CertificateChecks {
 
   /**
    * Reports if this member's server certificate is from a different CA than the other members'
-   * certificates, because clients may then reject it. The check runs only for files that
-   * {@code holdfast init} of an earlier release created, which lack a copy of the CAs that clients
-   * trust. All members of such a cluster have the same CA, except during a CA rotation.
+   * certificates, because clients may then reject it. The check runs only for files that {@code
+   * holdfast init} of an earlier release created, which lack a copy of the CAs that clients trust.
+   * All members of such a cluster have the same CA, except during a CA rotation.
    */
   private void compareIssuers(Supplier<List<MemberRecord>> members) {
     Path file = options.clientTls().flatMap(TlsOptions::own).orElseThrow().certificate();

@@ -122,9 +122,9 @@ record Selection(
    * Returns the key prefixes of the selected layers, highest precedence first. As in Config Server,
    * every profile's layer wins over every base layer. The exception is the shared layers named
    * {@code application}, which come last, as they do in Holdfast's Java client libraries. For
-   * example, {@code shop} with the profile {@code prod} gives {@code config/shop,prod/},
-   * {@code config/shop/}, {@code config/application,prod/} and {@code config/application/}. If a
-   * shared value must win, {@code holdfast apply} copies it into the application's own layers.
+   * example, {@code shop} with the profile {@code prod} gives {@code config/shop,prod/}, {@code
+   * config/shop/}, {@code config/application,prod/} and {@code config/application/}. If a shared
+   * value must win, {@code holdfast apply} copies it into the application's own layers.
    */
   List<String> layers() {
     List<String> own = new ArrayList<>(reversed(names));

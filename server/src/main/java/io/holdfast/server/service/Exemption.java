@@ -4,9 +4,9 @@ import com.google.common.collect.ImmutableSet;
 import java.util.EnumSet;
 
 /**
- * The reasons for which a write is exempt from some checks. If a constant lists
- * {@link WritePhase}s, all checks of those phases are skipped. A constant without phases skips
- * nothing by itself: the affected check looks for it among the write's exemptions.
+ * The reasons for which a write is exempt from some checks. If a constant lists {@link
+ * WritePhase}s, all checks of those phases are skipped. A constant without phases skips nothing by
+ * itself: the affected check looks for it among the write's exemptions.
  */
 public enum Exemption {
   SCHEMA_OVERRIDE("the caller asks to write despite a schema, which requires a privilege"),

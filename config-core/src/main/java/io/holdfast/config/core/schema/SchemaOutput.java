@@ -16,8 +16,8 @@ import java.util.Optional;
  *
  * @param named the application that the schema is for; empty if no application name is set, as in
  *     the Config that starts a Quarkus test
- * @param variant the value of {@code holdfast.config.variant}; with {@code v2}, a stored
- *     {@code %v2.greeting} overrides {@code greeting}
+ * @param variant the value of {@code holdfast.config.variant}; with {@code v2}, a stored {@code
+ *     %v2.greeting} overrides {@code greeting}
  */
 public record SchemaOutput(Path file, Optional<SchemaTarget> named, Optional<String> variant) {
   private static final System.Logger LOG = Loggers.named("internal.schema.SchemaOutput");

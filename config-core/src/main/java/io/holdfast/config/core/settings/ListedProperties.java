@@ -16,8 +16,8 @@ public record ListedProperties(List<String> live, List<String> restart, boolean 
 
   /**
    * For a property that needs a restart, status reports name the code that reads it only once. They
-   * show this text instead if the restart is required by the setting
-   * {@code holdfast.config.restart-properties}.
+   * show this text instead if the restart is required by the setting {@code
+   * holdfast.config.restart-properties}.
    */
   public static final String READER =
       "the application, according to " + ConfigSetting.RESTART_PROPERTIES.key();

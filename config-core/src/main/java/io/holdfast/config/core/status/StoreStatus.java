@@ -9,8 +9,8 @@ import java.util.List;
  * @param store its endpoints
  * @param connected whether it is connected, so that every change arrives
  * @param since when this status began
- * @param wrongStore whether the store is ignored because it does not have the name that
- *     {@code holdfast.config.store-name} requires
+ * @param wrongStore whether the store is ignored because it does not have the name that {@code
+ *     holdfast.config.store-name} requires
  * @param retained the properties that keep their last known values, because the store was replaced
  *     by one that lacks them; all properties if {@code wrongStore} is true
  * @param startFallback the properties for which the instance started with the values of the last

@@ -16,9 +16,8 @@ import java.util.Set;
 /**
  * Rebuilds a lost or outdated cluster folder (the directory that {@code holdfast init} created)
  * from files that were exported from the members' hosts. Those have everything except the CAs'
- * private keys. If the folder lacks these keys too, it creates new CAs and starts a
- * {@link CaRotation}. The members keep their peer certificates until all of them trust the new peer
- * CA.
+ * private keys. If the folder lacks these keys too, it creates new CAs and starts a {@link
+ * CaRotation}. The members keep their peer certificates until all of them trust the new peer CA.
  */
 final class FolderRebuild {
   private final ClusterFolder folder;

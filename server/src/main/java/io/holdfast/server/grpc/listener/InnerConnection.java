@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * An HTTP/1.1 connection to the HTTP server inside the process, on behalf of a client's
- * {@linkplain Splice HTTP/1.1 connection} or {@linkplain StreamSplice HTTP/2 stream}.
+ * An HTTP/1.1 connection to the HTTP server inside the process, on behalf of a client's {@linkplain
+ * Splice HTTP/1.1 connection} or {@linkplain StreamSplice HTTP/2 stream}.
  *
  * <p>Three channels take part: the client's socket, and the two ends of the in-process connection.
- * The client-side end ({@code outer}) runs on the socket's event loop. The server-side end
- * ({@code inner}) runs on an event loop of the HTTP server.
+ * The client-side end ({@code outer}) runs on the socket's event loop. The server-side end ({@code
+ * inner}) runs on an event loop of the HTTP server.
  *
  * <p>The bytes in flight are counted in each direction. The sender is paused above a high
  * watermark, and resumed below a low one. So neither an endless request nor a client that reads

@@ -76,10 +76,10 @@ final class PodVolume {
   }
 
   /**
-   * Moves the member's data aside by renaming the directory {@code member} to
-   * {@code member.SUFFIX}, which replaces any earlier directory of that name. If the WAL is
-   * configured to be in a separate directory, its files are deleted before the rename. After a
-   * crash between the two steps, {@code member} is thus still there, and still has the member's ID.
+   * Moves the member's data aside by renaming the directory {@code member} to {@code
+   * member.SUFFIX}, which replaces any earlier directory of that name. If the WAL is configured to
+   * be in a separate directory, its files are deleted before the rename. After a crash between the
+   * two steps, {@code member} is thus still there, and still has the member's ID.
    *
    * @return where the files are now
    */

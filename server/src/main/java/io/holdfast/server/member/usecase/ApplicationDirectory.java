@@ -137,9 +137,9 @@ public final class ApplicationDirectory {
   }
 
   /**
-   * Returns the key prefixes under which applications are usually stored. These are
-   * {@code config/}, its equivalent for each tenant (such as {@code team-a/config/}) and for each
-   * key range that the caller may read, and the prefixes in {@code recorded}.
+   * Returns the key prefixes under which applications are usually stored. These are {@code
+   * config/}, its equivalent for each tenant (such as {@code team-a/config/}) and for each key
+   * range that the caller may read, and the prefixes in {@code recorded}.
    */
   public List<String> usualRoots(Collection<Key> recorded) {
     Set<String> roots = new TreeSet<>(Set.of(Layer.DEFAULT_ROOT));

@@ -27,8 +27,8 @@ public interface ApplicationRecords {
 
   /**
    * Returns the key prefixes under which the feature stores keys by application. For example, it
-   * returns {@code holdfast/rollouts/alerts/} for keys under
-   * {@code holdfast/rollouts/alerts/config/shop/}. The undo log records such keys as if they were
+   * returns {@code holdfast/rollouts/alerts/} for keys under {@code
+   * holdfast/rollouts/alerts/config/shop/}. The undo log records such keys as if they were
    * configuration, so a purge must remove those entries too.
    */
   List<String> folders();

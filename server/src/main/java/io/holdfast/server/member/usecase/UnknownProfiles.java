@@ -40,8 +40,8 @@ public record UnknownProfiles(ApplicationDirectory directory) {
   /**
    * A profile that is named in a key, such as {@code dev} in {@code config/shop,dev/port}.
    *
-   * @param start the part of the key up to where it names the profile, such as
-   *     {@code config/shop,dev/}
+   * @param start the part of the key up to where it names the profile, such as {@code
+   *     config/shop,dev/}
    */
   public record Use(ApplicationKeys application, String profile, String start) {}
 

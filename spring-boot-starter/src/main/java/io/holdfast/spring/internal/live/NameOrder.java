@@ -124,9 +124,9 @@ final class NameOrder {
 
   /**
    * Returns the position of a name or, if it has none, that of its longest known prefix. For
-   * example, if only {@code map.a.x} is known, a new {@code map.b.x} gets the position of
-   * {@code map} and precedes the known entries. A new {@code map.a.y} gets that of {@code map.a},
-   * so that entry does not move.
+   * example, if only {@code map.a.x} is known, a new {@code map.b.x} gets the position of {@code
+   * map} and precedes the known entries. A new {@code map.a.y} gets that of {@code map.a}, so that
+   * entry does not move.
    */
   private int nearest(String name) {
     return find(name)

@@ -55,9 +55,9 @@ final class TracedText {
   private static final Pattern RESERVED = Pattern.compile("[" + NUMBER + "-" + RANDOM + "]");
 
   /**
-   * The text that replaces a placeholder whose name is partly random, as in
-   * {@code ${a.${random.int}}}. Its value cannot be predicted, so this assumes the worst: the SpEL
-   * check rejects this text wherever it appears.
+   * The text that replaces a placeholder whose name is partly random, as in {@code
+   * ${a.${random.int}}}. Its value cannot be predicted, so this assumes the worst: the SpEL check
+   * rejects this text wherever it appears.
    */
   private static final String ANYTHING = "#{'\"(";
 
