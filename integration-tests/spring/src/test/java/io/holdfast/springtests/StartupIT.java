@@ -9,12 +9,14 @@ import io.holdfast.driver.Connection;
 import io.holdfast.harness.Ports;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -170,6 +172,18 @@ class StartupIT extends WithStore {
     assertEquals(
         config().revision(),
         (long) bean(MeterRegistry.class).get("holdfast.config.revision").gauge().value());
+  }
+
+  /**
+   * Micrometer warns if meters exist before Spring Boot adds its registry, and loses their data.
+   */
+  @Test
+  void requestsBeforeTheRegistryExistsAreCountedInIt() {
+    settings.put("holdfast.config.report", "false");
+    settings.put("holdfast.config.publish-schema", "false");
+    start(Complete.class);
+    Collection<Timer> timers = bean(MeterRegistry.class).find("holdfast.driver.requests").timers();
+    assertTrue(timers.stream().anyMatch(timer -> timer.count() > 0), timers::toString);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.holdfast.driver.internal.observe;
 
+import io.holdfast.driver.shared.internal.PostponedMetrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.LongTaskTimer;
 import io.micrometer.core.instrument.Metrics;
@@ -20,13 +21,11 @@ final class MicrometerMetrics implements Observer {
     if (onHelidon) {
       return Metrics.globalRegistry.getRegistries().isEmpty() ? null : timed(name);
     }
-    // No gauge: a second copy of the driver, as inside the ConfigSource, could not add to it.
-    LongTaskTimer.Sample active =
-        LongTaskTimer.builder("holdfast.driver.requests.active")
-            .description("Requests in flight")
-            .tag("method", name.toString())
-            .register(Metrics.globalRegistry)
-            .start();
+    if (PostponedMetrics.isActive()) {
+      PostponedMetrics.record(() -> inFlight(name));
+      return timed(name);
+    }
+    LongTaskTimer.Sample active = inFlight(name).start();
     Ending timed = timed(name);
     return outcome -> {
       active.stop();
@@ -34,26 +33,38 @@ final class MicrometerMetrics implements Observer {
     };
   }
 
+  private static LongTaskTimer inFlight(RequestName name) {
+    // No gauge: a second copy of the driver, as inside the ConfigSource, could not add to it.
+    return LongTaskTimer.builder("holdfast.driver.requests.active")
+        .description("Requests in flight")
+        .tag("method", name.toString())
+        .register(Metrics.globalRegistry);
+  }
+
   private static Ending timed(RequestName name) {
     long startNanos = System.nanoTime();
     return outcome -> {
       long nanos = System.nanoTime() - startNanos;
-      Timer.builder("holdfast.driver.requests")
-          .description("Request duration, including retries")
-          .tag("method", name.toString())
-          .tag("outcome", outcome.text())
-          .register(Metrics.globalRegistry)
-          .record(nanos, TimeUnit.NANOSECONDS);
+      PostponedMetrics.record(
+          () ->
+              Timer.builder("holdfast.driver.requests")
+                  .description("Request duration, including retries")
+                  .tag("method", name.toString())
+                  .tag("outcome", outcome.text())
+                  .register(Metrics.globalRegistry)
+                  .record(nanos, TimeUnit.NANOSECONDS));
     };
   }
 
   @Override
   public void watchInterrupted(String endpoint, String reason) {
-    Counter.builder("holdfast.driver.watch.interruptions")
-        .description("Number of watch disconnections")
-        .tag("reason", reason)
-        .register(Metrics.globalRegistry)
-        .increment();
+    PostponedMetrics.record(
+        () ->
+            Counter.builder("holdfast.driver.watch.interruptions")
+                .description("Number of watch disconnections")
+                .tag("reason", reason)
+                .register(Metrics.globalRegistry)
+                .increment());
   }
 
   @Override
@@ -63,10 +74,12 @@ final class MicrometerMetrics implements Observer {
 
   @Override
   public void leaseLost(long id, String reason) {
-    Counter.builder("holdfast.driver.leases.lost")
-        .description("Leases lost while being kept alive")
-        .tag("reason", reason)
-        .register(Metrics.globalRegistry)
-        .increment();
+    PostponedMetrics.record(
+        () ->
+            Counter.builder("holdfast.driver.leases.lost")
+                .description("Leases lost while being kept alive")
+                .tag("reason", reason)
+                .register(Metrics.globalRegistry)
+                .increment());
   }
 }

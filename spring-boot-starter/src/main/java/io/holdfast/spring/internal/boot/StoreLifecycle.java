@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.boot;
 
 import io.holdfast.config.core.rollout.RequestedExit;
+import io.holdfast.driver.shared.internal.PostponedMetrics;
 import io.holdfast.spring.internal.live.ExpressionGuard;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,9 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
    */
   private volatile boolean isLast;
 
+  /** Records the driver's metrics of the startup, once Spring Boot has its meter registry. */
+  private volatile Runnable recordMetrics = () -> {};
+
   private volatile Optional<Instance> instance = Optional.empty();
   private volatile Optional<ConfigurableApplicationContext> context = Optional.empty();
 
@@ -73,6 +77,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
             "several stores are imported; using the one with the highest precedence");
       }
       follows = settings.follows();
+      recordMetrics = PostponedMetrics.begin();
       Instance opened = Instance.of(environment, settings, Hierarchy.parentOf(application), isLast);
       instance = Optional.of(opened);
       if (opened.store.isPresent()) {
@@ -99,6 +104,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
     } else if (event instanceof ApplicationContextInitializedEvent initialized) {
       prepare(initialized.getApplicationContext(), initialized.getSpringApplication());
     } else if (event instanceof ApplicationStartedEvent started) {
+      recordMetrics.run();
       if (instance.flatMap(one -> one.store).isPresent()) {
         RequestedExit.addListener(onRestart);
       }
@@ -185,6 +191,7 @@ public final class StoreLifecycle implements ApplicationListener<ApplicationEven
   }
 
   private void end(boolean requested) {
+    recordMetrics.run();
     RequestedExit.removeListener(onRestart);
     isWorker.complete(false);
     starting = false;
