@@ -147,7 +147,8 @@ final class JsonLogic {
   private List<Object> missing(List<?> given) {
     List<Object> missing = new ArrayList<>();
     for (Object name : !given.isEmpty() && given.get(0) instanceof List<?> all ? all : given) {
-      // Each name is read like the operand of "var": either a path, or an array [path, default].
+      // Look the name up as JsonLogic's "var" operator does. It is either a path such as
+      // "user.email", or an array [path, default].
       Object value =
           name instanceof List<?> pair
               ? variable(member(pair, "0"), member(pair, "1"))
@@ -186,7 +187,10 @@ final class JsonLogic {
   }
 
   /**
-   * Compares the first two arguments. With a third, tests whether the second is between the others.
+   * Implements {@code <} and {@code <=}: compares the first two arguments. With three arguments,
+   * tests whether the second lies between the other two.
+   *
+   * @param wanted tests the sign of a comparison, which is negative if the left side is smaller
    */
   private boolean ascending(IntPredicate wanted) {
     Object middle = value(1);

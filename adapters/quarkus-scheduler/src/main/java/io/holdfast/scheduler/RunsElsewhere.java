@@ -53,7 +53,10 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
   private static final SkippedRuns SKIPPED =
       new SkippedRuns(text -> LOG.log(Level.INFO, text), text -> LOG.log(Level.WARNING, text));
 
-  /** Claims an execution in the store, or reports that no store is in use. */
+  /**
+   * Asks the store for this instance's exclusive right to run an execution, and returns whether it
+   * got it. If no store is in use, it reports that instead.
+   */
   private final Predicate<ScheduledExecution> claim;
 
   private final ActiveExecutions active = new ActiveExecutions();
@@ -147,8 +150,9 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
       }
     } catch (HoldfastException failure) {
       SKIPPED.report(job, Reason.ERROR, failure.getMessage());
-      // Make the trigger fire again soon. Each instance counts the interval from its own start, so
-      // after a restart the job may be due long before the trigger's next regular firing.
+      // The store could not be asked, so make the trigger fire again soon. Its next regular firing
+      // may be far too late: each instance counts the interval from its own start, not from the
+      // job's last run.
       fireBy(trigger, next, Instant.now().plus(RETRY).truncatedTo(ChronoUnit.SECONDS));
     }
     return false;
@@ -183,8 +187,8 @@ public final class RunsElsewhere implements Scheduled.SkipPredicate {
     if (isCron(trigger)) {
       return RESOLUTION;
     }
-    // The time from tick to next can be less than the interval, because fireBy() may just have
-    // moved the next firing for an earlier execution. So use at least the interval.
+    // Use at least the job's interval. The gap between this execution and the next firing can be
+    // shorter, because that firing may just have been moved to an earlier time.
     Duration interval = IntervalTriggers.interval(trigger).orElse(Duration.ZERO);
     return Collections.max(List.of(RESOLUTION, interval, Duration.between(tick, next)))
         .truncatedTo(ChronoUnit.SECONDS);

@@ -20,8 +20,8 @@ final class HeldClaims {
   private static final Logger LOG = HoldfastLockProvider.LOG;
 
   /**
-   * How long shutdown waits for a lock's release. The connection waits only a limited time for this
-   * class before it closes. This value is shorter, which leaves time to log the outcome.
+   * How long shutdown waits for a lock to be released. It is shorter than the time for which the
+   * store connection delays closing, which leaves time to log the outcome.
    */
   private static final long SHUTDOWN_SECONDS = 4;
 
@@ -34,7 +34,10 @@ final class HeldClaims {
     this.recipes = recipes;
   }
 
-  /** Tracks a claim that has been, or may have been, written to the store. */
+  /**
+   * Starts tracking a job's lock, so that shutdown waits for its release. {@code claim} is the
+   * lock's record, which has been, or may have been, written to the store.
+   */
   Held add(String job, Claim claim) {
     Held held = new Held(job, claim);
     recipes.add(held, held::awaitRelease);
@@ -74,14 +77,19 @@ final class HeldClaims {
       return claim.until();
     }
 
-    /** Extends the claim. Returns false if another claim has replaced it. */
+    /**
+     * Extends the lock until the given time. Returns false if another run has taken the lock over.
+     */
     boolean extend(Instant until) {
       Optional<Claim> moved = claims.moveEnd(job, claim, until);
       moved.ifPresentOrElse(longer -> claim = longer, this::finish);
       return moved.isPresent();
     }
 
-    /** Ends the claim. In an outage, keeps trying in the background until it expires. */
+    /**
+     * Releases the lock by setting its expiry time to {@code at}. If the store is unreachable,
+     * keeps trying in the background until the lock expires by itself.
+     */
     void release(Instant at) {
       end = Optional.of(at);
       // A job that a shutdown has interrupted must still release its lock.
@@ -115,7 +123,11 @@ final class HeldClaims {
       }
     }
 
-    /** Makes one attempt to release the claim. Returns false if it failed and should be retried. */
+    /**
+     * Makes one attempt to release the lock. Returns false if it failed and should be retried.
+     *
+     * @param first whether this is the first attempt; a transient failure is logged only then
+     */
     private boolean tryRelease(boolean first) {
       try {
         claims.moveEnd(job, claim, end.orElseThrow());

@@ -40,7 +40,10 @@ final class DiscoveryAutoConfiguration {
     return new Heartbeats(lists, publisher);
   }
 
-  /** With {@code auto-registration.fail-fast}, Spring Cloud requires a bean of this type. */
+  /**
+   * Returns a marker bean that does nothing. If {@code auto-registration.fail-fast} is set, Spring
+   * Cloud refuses to start without a bean of this type.
+   */
   @Bean
   @Fallback
   @ConditionalOnProperty("holdfast.discovery.register")

@@ -28,8 +28,9 @@ final class Heartbeats implements SmartLifecycle {
 
   @Override
   public void start() {
-    // Start with one permit, so that a HeartbeatEvent is published at once for any services that
-    // changed during startup.
+    // The publishing thread waits on this semaphore, which is released whenever the services
+    // change. Start with one permit, so that it publishes a HeartbeatEvent at once for any changes
+    // during startup.
     Semaphore own = new Semaphore(1);
     changes = own;
     lists.onChange(own::release);

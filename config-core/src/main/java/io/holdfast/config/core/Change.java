@@ -28,7 +28,8 @@ public record Change(
   /**
    * One property before and after the change.
    *
-   * @param source the key and revision of the last value that it had
+   * @param source where the new value is stored, as {@code key@revision}; for a removed property,
+   *     where the old value was stored
    */
   public record Difference(
       Optional<StoredProperty> before, Optional<StoredProperty> after, String source) {
@@ -48,7 +49,11 @@ public record Change(
     return new Change(revision, Map.of(), Map.of(), false, System.nanoTime());
   }
 
-  /** The change between two snapshots of a store, which differ in the given names. */
+  /**
+   * Returns the change from {@code former} to {@code next}, two snapshots of one store.
+   *
+   * @param names the properties that differ between them
+   */
   static Change between(
       LiveStore store,
       ConfigSnapshot former,

@@ -211,8 +211,9 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
   }
 
   /**
-   * Returns whether all changes are applied and all observers notified. The order of the checks
-   * matters: each thread may pass work to the other before it becomes idle.
+   * Returns whether all changes are applied and all observers notified. One thread applies changes
+   * and another notifies observers, and each may pass work to the other before it becomes idle.
+   * That is why the first thread is checked again after the second.
    */
   @Override
   public boolean hasTold() {

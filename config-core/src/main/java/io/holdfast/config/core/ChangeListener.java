@@ -5,9 +5,15 @@ public interface ChangeListener {
   /** Called on the thread of a store's watch; must not block. */
   void changed(Change change);
 
-  /** Whether the application's objects have every change; observers may still be running. */
+  /**
+   * Returns whether every change received so far has been applied to the application's fields and
+   * beans. The application's observers may still be running.
+   */
   boolean hasApplied();
 
-  /** Whether the observers have been notified of every change, too. */
+  /**
+   * Returns whether every change received so far has been applied, and the application's observers
+   * have been notified of it.
+   */
   boolean hasTold();
 }

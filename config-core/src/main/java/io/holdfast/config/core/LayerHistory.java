@@ -60,8 +60,13 @@ record LayerHistory(Connection connection, Retention retention, String layer) {
   }
 
   /**
-   * Searches for the oldest readable revision by bisection, because the store does not tell a
-   * reader its compacted revision.
+   * Returns whether the layer had keys at the oldest revision that is not compacted. That revision
+   * is found by bisection, because the store does not tell a reader where its history begins. The
+   * search ends early if it finds keys.
+   *
+   * @param compacted a revision that is known to be compacted
+   * @param readable a later revision that is known to be readable
+   * @param atReadable whether the layer had keys at that later revision
    */
   private CompletableFuture<Past> bisect(long compacted, long readable, Past atReadable) {
     long middle = compacted + (readable - compacted) / 2;

@@ -41,8 +41,8 @@ final class LocalCache {
   }
 
   /**
-   * Opens the local cache, if there is one. Also gives the connection the cluster members that the
-   * last run has saved beside it.
+   * Opens the local cache, if there is one. Also passes the member addresses that the previous run
+   * has saved beside the cache file to the connection, and saves them again when they change.
    */
   static Optional<SavedValues> open(
       Optional<Path> file,
@@ -125,8 +125,9 @@ final class LocalCache {
   }
 
   /**
-   * Loads the known members from a file, and saves them when they change. The first line identifies
-   * the URL, and each further line is an address.
+   * Loads the addresses of the cluster's members from a file into the connection, and saves them
+   * whenever they change. The file's first line is {@code url}, and each further line is an
+   * address. A file that was saved for another URL is ignored.
    */
   private static void rememberMembers(Path file, String url, Connection connection) {
     List<String> lines = List.of();

@@ -15,8 +15,10 @@ final class Outcomes {
   private volatile Outcome combined = Outcome.APPLIED;
 
   /**
-   * Creates an empty set of outcomes. {@code report} receives each combined outcome, with the
-   * revision before the change.
+   * Creates an instance that has no outcomes yet.
+   *
+   * @param report called after each configuration change with the combined outcome, and with the
+   *     store revision from before that change
    */
   Outcomes(ObjLongConsumer<Outcome> report) {
     this.report = report;

@@ -45,12 +45,13 @@ public final class RolloutMembership {
   }
 
   /**
-   * Asks whether a rollout wants this instance to start with its changes, and applies them if so.
-   * Blocks.
+   * Asks the store whether a rollout wants this instance to start with its changes, and applies
+   * them if so. Blocks.
    *
-   * @param earlier present if the application has already created another {@code Config} during
-   *     this startup, and then that one's membership. The rollouts that selected it are taken over,
-   *     unless the application has started.
+   * @param earlier the membership of another {@code Config} that the application has already
+   *     created during this startup, if any. This object takes over the rollouts that selected that
+   *     one, unless the application has already started.
+   * @param patience how long to retry reading the changes
    */
   void joinAtStart(Optional<RolloutMembership> earlier, Duration patience) {
     if (earlier.isEmpty()) {

@@ -28,13 +28,22 @@ public final class SavedServices {
   private final Map<String, String> pending = new ConcurrentHashMap<>();
   private boolean failing;
 
-  /** Creates the cache beside the file of the values. Without that file, nothing is saved. */
+  /**
+   * Creates the cache of service discovery lists, in a directory beside the local cache file of the
+   * configuration values.
+   *
+   * @param values that cache file; if empty, no list is saved
+   * @param seal protects the content of the files, including any encryption
+   */
   SavedServices(Optional<Path> values, SavedValuesEnvelope seal) {
     this.directory = values.map(file -> file.resolveSibling(file.getFileName() + ".services"));
     this.seal = seal;
   }
 
-  /** Returns the saved text; empty if there is none, or if it is unusable, which is logged. */
+  /**
+   * Returns the text of the service discovery list that was saved under {@code name}. Returns empty
+   * if there is none, or if its file is unusable, which is logged.
+   */
   public Optional<String> read(String name) {
     if (directory.isEmpty() || !Files.exists(file(name))) {
       return Optional.empty();

@@ -15,19 +15,27 @@ import java.util.Properties;
 public final class SourceConnection {
   private SourceConnection() {}
 
-  /** The driver properties that apply unless the application sets them. */
+  /**
+   * Returns the driver properties that apply unless the application sets them.
+   *
+   * @param reports whether the instance sends status reports to the store, for which it keeps a
+   *     lease alive
+   */
   public static Properties defaults(boolean reports) {
     Properties properties = new Properties();
-    // Short, so that a start without a store soon reports the reason. The URL can override it.
+    // A short timeout, so that an application that starts while the store is unreachable reports
+    // the reason soon. The connection URL can override it.
     properties.setProperty("requestTimeout", "2s");
-    // Thousands of applications may lose the store together, and must not reconnect together. One
-    // callback thread is enough, because the watch listeners never block.
+    // One callback thread is enough, because the watch listeners never block.
     properties.setProperty("callbackThreads", "1");
+    // Spread out the reconnects: thousands of applications may lose the store at the same moment,
+    // and must not all reconnect at once.
     properties.setProperty("watchReturn", "3s");
     properties.setProperty("backoffMin", "1s");
     properties.setProperty("backoffMax", "10s");
     if (reports) {
-      // Batch the renewals, because each instance renews a lease, and there may be thousands.
+      // Let the store process lease renewals in batches, because each instance renews a lease, and
+      // there may be thousands of instances.
       properties.setProperty("batchRenewals", "true");
       properties.setProperty("stickyHost", "true");
       properties.setProperty("rebalanceTime", "5m");

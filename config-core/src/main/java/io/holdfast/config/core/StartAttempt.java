@@ -176,9 +176,10 @@ public final class StartAttempt {
   }
 
   /**
-   * Counts the application as started once it has kept running for a time and the condition holds.
+   * Counts the application as started once it has kept running for some time and {@code hasStarted}
+   * returns true.
    *
-   * @param usual how long it must keep running, unless {@code started-after} is set
+   * @param usual how long it must keep running, unless the setting {@code started-after} is set
    */
   public void startedAfter(Duration usual, BooleanSupplier hasStarted) {
     long nanos = settings.startedAfter().orElse(usual).toNanos();

@@ -30,11 +30,12 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
   private static final System.Logger LOG = Loggers.named("StartAttempt");
 
   /**
-   * Begins a start attempt. Blocks. A failure to record it does not fail the application's start.
+   * Begins recording an attempt of the application to start. Blocks. If the attempt cannot be
+   * recorded, the application starts anyway.
    *
    * @param ofStore whether {@code current} holds the values that the store has now
-   * @param inRollout whether it includes the changes of a rollout
-   * @return empty if the instance starts without the protection of {@code on-failed-start}
+   * @param inRollout whether {@code current} includes the changes of a rollout
+   * @return empty if the instance starts without the fallback that {@code on-failed-start} provides
    */
   Optional<StartAttempt> begin(ConfigSnapshot current, boolean ofStore, boolean inRollout) {
     if (inRollout) {

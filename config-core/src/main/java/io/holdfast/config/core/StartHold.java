@@ -19,8 +19,8 @@ final class StartHold {
   }
 
   /**
-   * Returns whether the application's start attempt is expected or in progress. No rollout may
-   * select the instance meanwhile.
+   * Returns whether the application is still starting under a {@link StartAttempt}, or is about to
+   * begin one. No rollout may select the instance until this is false.
    */
   boolean isPending() {
     return pending;
@@ -41,6 +41,8 @@ final class StartHold {
   /**
    * Lets the application get live changes right away, instead of withholding them until it has
    * started.
+   *
+   * @param withoutHold the start attempt, if there is one
    */
   void skip(Optional<StartAttempt> withoutHold) {
     attempt = withoutHold;
@@ -48,8 +50,9 @@ final class StartHold {
   }
 
   /**
-   * Passes new values from the store to the start attempt, which may be waiting to record its
-   * success.
+   * Tells the start attempt, if any, about new values in the store. An instance that started with
+   * values from a rollout or the local cache records its successful start only once the store has
+   * those values.
    */
   void noticed(ConfigSnapshot next) {
     attempt.ifPresent(own -> own.noticed(next));
@@ -68,8 +71,8 @@ final class StartHold {
   }
 
   /**
-   * Withholds new values if the hold is active; returns false if the application should get them
-   * now.
+   * Keeps {@code next} for later if changes are being withheld from the starting application.
+   * Returns false if they are not, so that the application should get these values now.
    */
   boolean withholds(ConfigSnapshot next) {
     withheld = withheld.map(former -> next);

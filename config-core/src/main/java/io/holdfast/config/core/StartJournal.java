@@ -37,9 +37,12 @@ interface StartJournal {
   void ended() throws IOException;
 
   /**
-   * Records a successful start for which {@link #begin} was not called, because its values came
-   * from a rollout or the local cache. The store has those values at {@code revision}: all of them
-   * if {@code allValues}, otherwise only the rollout's.
+   * Records a successful start with values from a rollout or the local cache. {@link #begin} is not
+   * called for such a start.
+   *
+   * @param revision a revision at which the store has those values
+   * @param allValues true if the store has all of the start's values at that revision; false if it
+   *     has only those that the rollout changed
    */
   default void confirm(long revision, boolean allValues) {}
 }

@@ -179,7 +179,10 @@ final class StatusTracker {
     turn(false);
   }
 
-  /** Describes a failure as the rest of a sentence whose subject is the store. */
+  /**
+   * Returns the words that follow "the store" in a message about a failure, such as "is
+   * unreachable" or "denies access".
+   */
   static String describe(Optional<Throwable> failure) {
     if (failure.filter(StatusTracker::refusesCredentials).isPresent()) {
       return "refuses the credentials";
@@ -244,8 +247,8 @@ final class StatusTracker {
   }
 
   /**
-   * Returns whether a failure or one of its causes has a state. The driver reports a failed
-   * authentication as the cause of a connection failure.
+   * Returns whether {@code failure} or one of its causes has the given error state. Causes count
+   * because the driver reports a failed authentication as the cause of a connection failure.
    */
   private static boolean is(Throwable failure, ErrorState state) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)

@@ -74,7 +74,10 @@ final class StoreWatch {
   private final AccidentLog log;
   private final Bytes nameKey;
 
-  /** How many listings in a row came from a store without the expected name. */
+  /**
+   * How many times in a row the keys were read from a store whose name differs from the one in the
+   * application's settings.
+   */
   private int wrongListings;
 
   StoreWatch(Connection connection, SourceSettings settings, OverlayGate gate, Receiver receiver) {
@@ -174,8 +177,9 @@ final class StoreWatch {
     }
 
     /**
-     * Runs a call once a request has completed, and queues later calls until then. If the request
-     * fails, the layers are listed again.
+     * Runs {@code call} once {@code answer}, a request to the store, has completed. Watch events
+     * that arrive meanwhile are queued. If the request fails, the watch is reopened, and reads all
+     * keys again.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // The future can be ignored, because its callback
     // handles both success and failure.

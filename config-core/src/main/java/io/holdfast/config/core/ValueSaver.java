@@ -26,8 +26,9 @@ public final class ValueSaver implements AutoCloseable {
   private static final long START_MINUTES = 5;
 
   /**
-   * Who decides which values may be cached. The follower is the code that applies changes to beans;
-   * without one, all values are cached.
+   * Who decides which values may be cached. {@code FOLLOWER} is the code that applies changes to
+   * beans: only values that it accepts are cached. {@code FOLLOWER_TO_COME} waits for that code to
+   * be registered. With {@code NOBODY}, all values are cached.
    */
   private enum Judge {
     NOBODY,
@@ -59,8 +60,8 @@ public final class ValueSaver implements AutoCloseable {
   private ConfigSnapshot filed = ConfigSnapshot.EMPTY;
 
   /**
-   * The latest snapshot, if it differs from the one before only in its keys and not in any
-   * property.
+   * The latest snapshot in which stored keys had changed without changing any property. It is
+   * cached instead of an accepted snapshot that has the same property values.
    */
   private Optional<ConfigSnapshot> refreshed = Optional.empty();
 
@@ -101,11 +102,16 @@ public final class ValueSaver implements AutoCloseable {
     }
   }
 
-  /** Suspends writes while the application starts, because the store's values may make it fail. */
+  /**
+   * Suspends writes to the cache while the application starts, because values that make the start
+   * fail must not be cached. Writes resume when the application begins to validate changes itself
+   * ({@link #leaveToFollower}), or after a timeout.
+   */
   synchronized void awaitFollower() {
     judge = Judge.FOLLOWER_TO_COME;
-    // leaveToFollower() completes this future early, which cancels the timer. A pending timer would
-    // keep an undeployed application in memory.
+    // Resume writes after the timeout if the application never begins to validate changes. If it
+    // does, leaveToFollower() completes this future early, which cancels the timer. A pending timer
+    // would keep an undeployed application in memory.
     timeout
         .completeOnTimeout(true, START_MINUTES, TimeUnit.MINUTES)
         .thenRun(this::doWithoutFollower);
@@ -143,8 +149,8 @@ public final class ValueSaver implements AutoCloseable {
   }
 
   /**
-   * Takes a snapshot in which keys have changed but no property has. It is cached if those
-   * properties were already accepted.
+   * Handles a snapshot in which stored keys have changed but no property has. It is written to the
+   * cache if the application has already accepted the same property values.
    */
   synchronized void refresh(ConfigSnapshot stored) {
     refreshed = Optional.of(stored);
@@ -167,8 +173,9 @@ public final class ValueSaver implements AutoCloseable {
     lastGood = Optional.of(snapshot);
     SourceKeys source = snapshot.source();
     if (!source.retained().isEmpty() && source.hasContentOf(filed.source())) {
-      // Do not rewrite the same content while the store has lost keys: the file may be their last
-      // copy, and its timestamp must keep showing how old they are.
+      // The store has lost keys, and the cache file already has this content. Do not rewrite the
+      // file: it may be the last copy of those keys, and its timestamp must keep showing how old
+      // they are.
       return;
     }
     if (source.accidents() > filed.source().accidents()

@@ -41,7 +41,10 @@ public final class JobClaims {
 
   /** A claim on a job, stored as the value of the job's key. The token identifies one run. */
   public record Claim(Instant from, Instant until, String token) {
-    /** Creates the claim of a new run. */
+    /**
+     * Creates the lock record for a new run of a job, with a random token that identifies the run.
+     * The lock lasts for the given period.
+     */
     public static Claim of(Instant from, Instant until) {
       return new Claim(from, until, UUID.randomUUID().toString());
     }

@@ -31,7 +31,10 @@ final class KnownList<T> {
   private final ListFormat<T> format;
   private final CompletableFuture<Boolean> awaited = new CompletableFuture<>();
 
-  /** Completes asynchronously, so that no caller continues on the driver's callback thread. */
+  /**
+   * Completes when the list has been loaded, or waiting for it has been given up. It completes
+   * asynchronously, so that callers' dependent stages do not run on the driver's callback thread.
+   */
   private final CompletableFuture<Boolean> usable = awaited.thenApplyAsync(known -> known);
 
   private volatile Optional<List<T>> content = Optional.empty();
@@ -57,7 +60,10 @@ final class KnownList<T> {
     return list;
   }
 
-  /** Returns the content, which is empty if neither the store nor the cache has delivered it. */
+  /**
+   * Returns a future of the list's elements. It completes with an empty {@code Optional} if neither
+   * the store nor the local cache has delivered the list in time.
+   */
   CompletableFuture<Optional<List<T>>> content() {
     return usable.thenApply(known -> content);
   }

@@ -44,8 +44,9 @@ public record FlagdDocument(FlagDefinitions definitions) {
   }
 
   /**
-   * Runs the injection of {@code flagd} at startup, during which invalid flags are dropped instead
-   * of failing the conversion.
+   * Runs {@code injection}, which reads the property {@code flagd} for the first time, and returns
+   * its result. During this call, invalid flag definitions are dropped instead of making the
+   * property's conversion fail.
    */
   static <T> T first(Supplier<T> injection) {
     FIRST_VALUE.set(true);

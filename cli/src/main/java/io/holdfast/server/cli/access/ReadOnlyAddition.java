@@ -12,7 +12,10 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Adds a read-only member. That needs a gRPC metadata entry that the driver does not send. */
+/**
+ * Adds a read-only member to the cluster. It calls gRPC directly, because the request needs the
+ * header {@code holdfast-read-only}, which the driver does not send.
+ */
 public final class ReadOnlyAddition {
   private static final Metadata.Key<String> READ_ONLY =
       Metadata.Key.of("holdfast-read-only", Metadata.ASCII_STRING_MARSHALLER);

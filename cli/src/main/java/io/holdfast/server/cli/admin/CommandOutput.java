@@ -28,7 +28,9 @@ public record CommandOutput(String text, Object json, Optional<Table> table) {
         Optional.of(new Table(heads, rows)));
   }
 
-  /** Creates an output of names, one per line. */
+  /**
+   * Creates an output of names, one per line. In JSON, they are an array in the field {@code what}.
+   */
   static CommandOutput names(String what, List<String> names) {
     return new CommandOutput(
         names.stream().map(name -> name + "\n").collect(Collectors.joining()),

@@ -162,8 +162,8 @@ public final class ConfigCommand extends Group {
    */
   private static Dialect guess(
       Connection connection, String folder, ApplicationProperties found, StoreOptions store) {
-    // Use only the application's own layers, because shared layers may serve both Spring Boot and
-    // SmallRye Config applications.
+    // Infer the framework only from the property names in the application's own layers, because a
+    // shared layer may serve both Spring Boot and SmallRye Config applications.
     List<String> signs =
         found.properties().stream()
             .filter(

@@ -220,7 +220,12 @@ final class ConfigRollbackCommand implements Callable<Integer> {
             + (last ? "." : ". Then run this command again for the next step."));
   }
 
-  /** Prints the result of the rollback. Both {@code written} and {@code draft} may be null. */
+  /**
+   * Prints the result of the rollback.
+   *
+   * @param written the revision at which it was written; null if it was not written
+   * @param draft the name of the draft that was created for approval instead; null if there is none
+   */
   private void print(History.Rollback rollback, Long written, String draft) {
     int keys = rollback.steps().stream().mapToInt(List::size).sum();
     String outcome = "";

@@ -113,7 +113,11 @@ final class ContestedRewrite {
         .forEach(keys::putAll);
   }
 
-  /** Rewrites a key, and returns the reason if that is not possible. */
+  /**
+   * Writes a key again with its unchanged value, together with the keys that must stay newer than
+   * it. Returns the reason if that is not possible; empty on success, or if the key no longer
+   * exists.
+   */
   private Optional<String> rewrite(Octets name) {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       if (!keys.containsKey(name)) {

@@ -56,8 +56,9 @@ final class DeadlineText {
   }
 
   /**
-   * Describes the deadlines of temporary changes that the table of properties has no row for: a
-   * temporarily removed property, or a restore that will fail.
+   * Describes the temporary changes that the property table of {@code config show} cannot show.
+   * Those are the temporary removal of a property, which has no row, and a change whose automatic
+   * undo will fail.
    */
   static List<String> withoutRow(ApplicationProperties found) {
     Set<String> rows = new HashSet<>();

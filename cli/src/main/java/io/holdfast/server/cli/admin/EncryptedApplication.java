@@ -46,8 +46,9 @@ record EncryptedApplication(ApplicationKeys keys) {
   }
 
   /**
-   * Returns the application's own prefixes, plus the folders of Holdfast's records (such as schemas
-   * and rollouts) at the top level and under each parent folder of the application.
+   * Returns the application's own key prefixes, plus the prefixes under which Holdfast may keep its
+   * schemas, rollouts and other records. For an application under {@code config/}, the latter are
+   * {@code holdfast/} and {@code config/holdfast/}.
    */
   List<String> prefixesWithRecords() {
     String root = keys.root();

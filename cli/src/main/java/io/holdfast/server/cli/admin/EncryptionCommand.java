@@ -114,8 +114,9 @@ public final class EncryptionCommand extends Group {
   static void encryptNewValues(Connection connection, EncryptedApplication application) {
     Encryption encryption = Administration.of(connection).encryption();
     try {
-      // This call also serves as a version check, before encryption is enabled. A member that does
-      // not support it would not encrypt the application's schemas and rollouts either.
+      // Rewrite the schemas before encryption is enabled, as a check of the member's release. A
+      // member that does not support this call would leave the application's schemas and rollouts
+      // unencrypted.
       encryption.rewriteSchemas(application.keys().target());
     } catch (HoldfastException failed) {
       if (!ValueRewrite.needsUpgrade(failed)) {

@@ -62,7 +62,10 @@ final class QuotaOptions {
       description = "TTL of keys written without a lease, such as 30m or 7d; 0s for no expiry.")
   private String defaultTtl;
 
-  /** Validates the options before the store is contacted. */
+  /**
+   * Checks that the quota options are well-formed and not negative. Needs no connection to the
+   * store.
+   */
   void check() {
     read(bytes, Quantity::bytes);
     read(defaultTtl, Quantity::time);

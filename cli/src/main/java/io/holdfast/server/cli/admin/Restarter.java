@@ -59,7 +59,12 @@ final class Restarter {
   private Optional<Instance> restarting = Optional.empty();
   private int futileRestarts;
 
-  /** Creates a restarter. A timeout of zero selects the default. */
+  /**
+   * Creates a restarter.
+   *
+   * @param command starts the restart command for a host, and returns its future exit code
+   * @param timeout the value of {@code --start-timeout}; zero selects the default
+   */
   Restarter(
       Store store,
       Function<String, CompletableFuture<Integer>> command,
@@ -303,14 +308,14 @@ final class Restarter {
       List<Instance> selected =
           running.stream().filter(one -> one.health() != Health.WAITING).toList();
       if (selected.size() == chosen()) {
-        // Every instance that the rollout has selected is running, so none has crashed. Any other
-        // remembered canary has shut down normally, and can be forgotten.
+        // Every instance that the rollout has selected is running, so none has crashed. Forget the
+        // instances remembered so far: any that is no longer listed has shut down normally.
         canaries.clear();
       }
       selected.forEach(one -> canaries.put(id(one), one));
     } else {
-      // Skip instances that share a host: the status gives only names, which do not show which of
-      // them has the change.
+      // Remember the instances that the status lists as still needing a restart. Skip those that
+      // share a host: the status lists only names, which do not tell such instances apart.
       running.stream()
           .filter(one -> rollout.findings().stillRunning().names().contains(one.name()))
           .filter(one -> !InstanceHosts.isShared(rollout, one))

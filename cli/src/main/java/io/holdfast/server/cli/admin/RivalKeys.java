@@ -24,7 +24,12 @@ import java.util.stream.Stream;
  * one wins.
  */
 final class RivalKeys {
-  /** Keys that set the same property, with the winner first. */
+  /**
+   * Keys of one layer that set the same property.
+   *
+   * @param documents whether they hold documents, such as YAML files, instead of single values
+   * @param keys their full names, starting with the key whose value is in effect
+   */
   record Group(boolean documents, List<String> keys) {
     String remedy() {
       return documents
@@ -66,8 +71,8 @@ final class RivalKeys {
   }
 
   /**
-   * Adds the keys of a layer that set the same property. YAML or other documents are omitted if
-   * they all give it the same value.
+   * Records each group of keys in a layer that set the same property. A group of documents, such as
+   * YAML files, is not recorded if they all give the property the same value.
    */
   private void add(String layer, Map<Octets, StoredValue> keys) {
     Set<String> differing =

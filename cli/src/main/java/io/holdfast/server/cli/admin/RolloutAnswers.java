@@ -236,7 +236,10 @@ final class RolloutAnswers {
     return new CommandOutput(text.toString(), json, Optional.empty());
   }
 
-  /** The lines that show how the value of a key changes. */
+  /**
+   * Returns the diff lines between a key's old and new value. The values are masked if the store
+   * has masked them, or if the key's name is in {@code secret}.
+   */
   static String difference(KeyDiff key, Set<String> secret) {
     Optional<Bytes> before = key.before().map(Value::bytes);
     Optional<Bytes> after = key.after().map(Value::bytes);

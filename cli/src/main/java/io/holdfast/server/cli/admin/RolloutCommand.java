@@ -528,8 +528,11 @@ public final class RolloutCommand extends Group {
   }
 
   /**
-   * Runs an action on a draft or rollout. If permission is denied, the error names the layers on
-   * which the user needs it.
+   * Runs {@code work} on the draft or rollout {@code name}, and returns its exit code. If
+   * permission is denied, the error names the layers on which the user needs a permission.
+   *
+   * @param verb what the command does, for error messages. "read" asks for the read permission, and
+   *     any other verb for readwrite.
    */
   static int onDraft(
       Access access,

@@ -69,7 +69,10 @@ public final class StoreOptions {
         access, Action.ofRoot(verb, object), store -> question.apply(Administration.of(store)));
   }
 
-  /** Runs an admin call that needs no role, and prints its output. */
+  /**
+   * Runs a call of the admin API that every user may make, prints its output, and returns the exit
+   * code. {@code verb} and {@code object} describe the call in error messages.
+   */
   int askAsAnyUser(String verb, String object, Function<Administration, CommandOutput> question) {
     return use(
         access(), Action.ofUser(verb, object), store -> question.apply(Administration.of(store)));
@@ -80,7 +83,10 @@ public final class StoreOptions {
     return use(access(), Action.ofRoot(verb, object), work);
   }
 
-  /** Runs an action that needs no role on a connection to the store, and prints its output. */
+  /**
+   * Connects to the store, runs an action that every user may perform, prints its output, and
+   * returns the exit code. {@code verb} and {@code object} describe the action in error messages.
+   */
   public int useAsAnyUser(String verb, String object, Function<Connection, CommandOutput> work) {
     return use(access(), Action.ofUser(verb, object), work);
   }

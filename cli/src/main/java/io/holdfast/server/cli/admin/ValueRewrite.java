@@ -127,8 +127,10 @@ final class ValueRewrite {
   }
 
   /**
-   * Adds a key, with its content type's key if any, to a batch, and writes the batch when it is
-   * full. Other clients' writes wait for each batch, so batches grow only while they are fast.
+   * Adds keys to a batch, and writes the batch when it is full. Other clients' writes wait for each
+   * batch, so the batch size grows only while batches are fast.
+   *
+   * @param together a key, followed by the key that holds its content type, if any
    */
   private void add(List<List<KeyValue>> batch, List<KeyValue> together) {
     KeyValue first = together.get(0);
@@ -143,7 +145,9 @@ final class ValueRewrite {
     long start = System.nanoTime();
     write(batch);
     long nanos = System.nanoTime() - start;
-    // The fastest batch so far is the baseline for network and disk latency.
+    // Judge this batch by how much longer it took than the fastest one so far, so that fixed
+    // network and disk latency does not count. Double the batch size after a quick batch, and halve
+    // it after a slow one.
     quickestNanos = Math.min(quickestNanos, nanos);
     boolean quick = nanos - quickestNanos < QUICK_BATCH_NANOS;
     batchKeys = quick ? Math.min(AT_ONCE, 2 * batchKeys) : Math.max(1, batchKeys / 2);

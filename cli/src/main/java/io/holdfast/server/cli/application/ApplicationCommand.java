@@ -187,7 +187,7 @@ public final class ApplicationCommand extends Group {
     Map<String, Object> json = json(info);
     json.put("encryption", info.getEncryption());
     addSharedLayers(found, lines, json);
-    // The response lists roles and users only for root.
+    // The response includes roles and users only if the caller is root.
     if (found.getRolesCount() > 0) {
       lines.add("roles: " + words(found.getRolesList()));
       lines.add("users of its instances: " + words(users));

@@ -194,7 +194,8 @@ final class CreateCommand implements Callable<Integer> {
             ApplicationsGrpc.getCreateMethod(),
             request(access, credentials).setPreview(true).build());
     ApplicationCalls.requireNone(preview.getFindingsList());
-    // A member of an earlier release ignores the list of shared layers.
+    // Fail if shared layers were requested but the previewed settings do not mention them. That
+    // means that the member runs an earlier release, which ignores them.
     if (!CommaList.of(sharedLayers).isEmpty()
         && preview.getSettings().getLinesList().stream()
             .noneMatch(line -> line.startsWith(ApplicationKeys.USES_SETTING))) {

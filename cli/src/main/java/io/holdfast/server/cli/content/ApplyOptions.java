@@ -115,7 +115,10 @@ public final class ApplyOptions {
         });
   }
 
-  /** Shows the changes, and has the server store them as a draft. */
+  /**
+   * Shows the changes of a copy from one layer to another. Unless this is a dry run, has the server
+   * store them as a draft called {@code name}.
+   */
   void propose(Connection store, String name, Promotion promotion, Changes changes) {
     if (changes.isEmpty()) {
       Output.print("nothing to change\n");

@@ -49,7 +49,10 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
     this(all, spared, WriteOrder.ANY);
   }
 
-  /** Returns a copy in which {@code shown} are the changes that are printed but not applied. */
+  /**
+   * Returns a copy whose list of skipped changes is {@code shown}. Skipped changes are printed but
+   * not applied, because their keys have leases.
+   */
   Changes sparing(List<Change> shown) {
     return new Changes(all, shown, order);
   }

@@ -114,8 +114,8 @@ public final class DraftSource {
   }
 
   /**
-   * Merges the changes of an import into {@code byKey}. They are computed as if the changes already
-   * in that map had been applied.
+   * Adds the puts and deletes of an import to {@code byKey}, the draft's changes so far. The import
+   * is compared with the stored keys as they would be after those earlier changes.
    */
   private void add(ImportPlan plan, StoredFolders stored, Map<Bytes, Change> byKey) {
     Changes changes = stored.after(byKey.values()).changes(plan);
@@ -135,7 +135,12 @@ public final class DraftSource {
     return target.substring(0, target.lastIndexOf('/', target.length() - 2) + 1);
   }
 
-  /** Describes the creation of the draft and the permission that it needs, for messages. */
+  /**
+   * Returns the description that error messages use if creating the draft {@code name} fails,
+   * including the permission that it needs.
+   *
+   * @param target the application's key prefix
+   */
   public Action creation(String name, String target) {
     String where = fileOptions.profile().isPresent() ? "" : " without --profile";
     return new Action(

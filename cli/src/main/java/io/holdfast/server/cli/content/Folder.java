@@ -42,7 +42,10 @@ public record Folder(String path, KeyRange range) {
     return new Folder(prefix, KeyRange.prefix(prefix));
   }
 
-  /** A folder if the name ends with a slash, otherwise the one key of that name. */
+  /**
+   * Selects all keys with the prefix {@code name} if it is empty or ends with a slash. Otherwise
+   * selects only the key of that name.
+   */
   static Folder orKey(String name) {
     return name.isEmpty() || name.endsWith("/")
         ? of(name)
@@ -120,8 +123,11 @@ public record Folder(String path, KeyRange range) {
   }
 
   /**
-   * Returns the layers of this folder's profiles that have keys; none if the user may not list
-   * them.
+   * Returns the key prefixes of this application's profiles that have keys, such as
+   * {@code config/shop,dev/} if this folder is {@code config/shop/}. The list is empty if the user
+   * may not read them.
+   *
+   * @param revision the revision to read at; 0 for the latest
    */
   List<String> profileLayers(Connection store, long revision) {
     Optional<ProfileLayers> layers = ProfileLayers.of(path, Optional.empty());

@@ -187,7 +187,8 @@ public final class ImportCommand implements Comparison {
       if (failed.errorState() == ErrorState.PERMISSION_DENIED) {
         plan.keepEncrypted(Optional.empty());
       } else if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
-        // NOT_SUPPORTED means an etcd server, which encrypts nothing. Any other error is a failure.
+        // Rethrow everything but NOT_SUPPORTED. That error comes from an etcd server, which
+        // encrypts no keys, so there is nothing to check.
         throw failed;
       }
     }

@@ -155,8 +155,11 @@ public final class PreviewOptions {
   }
 
   /**
-   * Asks which values would be secrets if they were stored under other keys. {@code place} maps the
-   * key of each change to the key to test. Returns the tested keys that would hold a secret.
+   * Asks the store which of the changes' values would be secrets if they were stored under other
+   * keys.
+   *
+   * @param place maps the key of each change to the key under which its value is tested
+   * @return those of the mapped keys that would hold a secret
    */
   private Set<String> secrets(Connection store, List<Change> changes, UnaryOperator<Bytes> place) {
     List<KeyChange> puts = changes.stream().map(one -> one.putAt(place.apply(one.key()))).toList();

@@ -150,7 +150,10 @@ public final class StoredFolders {
     return found;
   }
 
-  /** Returns the puts that give keys these values, and a delete for each empty value. */
+  /**
+   * Returns the changes that make the store match {@code values}: a put for each key that maps to a
+   * value, and a delete for each key that maps to an empty {@code Optional}.
+   */
   public Changes changes(SortedMap<Octets, Optional<StoredValue>> values) {
     return changes(values, key -> false);
   }

@@ -79,9 +79,10 @@ public record WriteOrder(
   }
 
   /**
-   * Reorders the keys that set the same property so that the key that should win comes last. The
-   * sequence can then be split into transactions at any point. Among keys that are planned for the
-   * same revision, the one with the smaller name wins, so it is put later.
+   * Returns the changes reordered so that, of the keys that set the same property, the one that
+   * should take precedence is written last. The result can then be split into transactions at any
+   * point. If such keys are planned for the same revision, the one whose name sorts first takes
+   * precedence, so it is placed later.
    */
   List<Change> arrange(List<Change> sequence) {
     Iterator<Change> weakestFirst =

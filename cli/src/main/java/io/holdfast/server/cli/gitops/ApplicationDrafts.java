@@ -45,10 +45,10 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
   }
 
   /**
-   * One action on a draft.
+   * One action on a draft, such as creating or withdrawing it.
    *
-   * @param reference such as {@code pool@shop,prod}
-   * @param old empty for a new draft
+   * @param reference the draft's name and layers, such as {@code pool@shop,prod}
+   * @param old the existing draft; empty if a new one is created
    */
   record Step(Action action, String reference, Optional<Rollout> old) {
     Step(Action action, Rollout old) {
@@ -158,8 +158,9 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
   }
 
   /**
-   * Returns whether a new draft for these layers would replace an old one of the same name: they
-   * share a layer, or one of them changes the base layer, which every profile reads.
+   * Returns whether a new draft that changes {@code layers} would replace {@code old}, a draft of
+   * the same name. It would if both change the same layer, or if either changes the application's
+   * base layer, which every profile reads.
    */
   private static boolean overlaps(Rollout old, Set<String> layers) {
     String base = old.draft().target();
@@ -249,7 +250,10 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
     return rollout.name() + "@" + rollout.draft().id();
   }
 
-  /** Returns a rollout's name with its environment, such as {@code pool@shop,prod}. */
+  /**
+   * Returns a rollout's name followed by the layers that it changes. For example, the rollout
+   * {@code pool} of the layer {@code config/shop,prod/} gives {@code pool@shop,prod}.
+   */
   static String referenceOf(Rollout rollout) {
     return rollout.name()
         + "@"

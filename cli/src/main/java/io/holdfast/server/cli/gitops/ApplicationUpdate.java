@@ -234,7 +234,8 @@ final class ApplicationUpdate {
         });
     SortedMap<Octets, Optional<StoredValue>> changes = new TreeMap<>();
     if (source.keySet().containsAll(layer.all().keySet())) {
-      // Each property has one key, so the order of the writes does not matter.
+      // The files produce every key that the layer has stored, so no two keys set the same
+      // property. Just put the new and changed values, in any order.
       source.forEach(
           (key, value) -> {
             if (!layer.all().containsKey(key) || !layer.all().get(key).sameAs(value)) {
@@ -256,9 +257,10 @@ final class ApplicationUpdate {
   }
 
   /**
-   * Returns whether an existing key can hold a property from the files. This matters only for REST
-   * Client and Fault Tolerance properties, whose names contain slashes, as in {@code
-   * com.acme.Api/mp-rest/url}. The key must then give exactly that name.
+   * Returns whether the stored {@code key} can be reused for a property from the files. It always
+   * can, except for MicroProfile REST Client and Fault Tolerance properties, whose names contain
+   * slashes, as in {@code com.acme.Api/mp-rest/url}. For those, the key must map to exactly the
+   * same property name.
    */
   private static boolean givesSpecifiedName(Octets key, Setting setting) {
     Optional<String> name = SpecifiedNames.of(setting.path());
@@ -295,7 +297,10 @@ final class ApplicationUpdate {
         : StoredValue.of(value, Optional.of(StoredValue.VERBATIM));
   }
 
-  /** Computes the changes for a layer that also has stored keys that the files do not produce. */
+  /**
+   * Adds to {@code changes} the puts and deletes for a profile's layer, in the case that the layer
+   * has stored keys that do not come from the configuration files. An empty value means a delete.
+   */
   private void merge(String profile, SortedMap<Octets, Optional<StoredValue>> changes) {
     StoredLayer layer = stored.layer(profile);
     Map<Octets, StoredValue> source = wanted(profile);
@@ -397,8 +402,12 @@ final class ApplicationUpdate {
   }
 
   /**
-   * Fails if a property would be encrypted at rest in the layer {@code from}, but not under the key
-   * {@code path} in the layer {@code to}.
+   * Fails if copying a property to another layer would expose a value that is encrypted at rest.
+   *
+   * @param from the key prefix of the source layer
+   * @param name the property's name
+   * @param to the key prefix of the target layer
+   * @param path the target key, relative to its layer
    */
   void checkEncryption(String from, String name, String to, String path) {
     if (!encrypted.test(to + path)
@@ -421,7 +430,10 @@ final class ApplicationUpdate {
     return key.substring(stored.place().layerOf(key).orElseThrow().length());
   }
 
-  /** Returns the keys that the files produce, by their full names. */
+  /**
+   * Returns the keys and values that the application's configuration files translate to. Each key
+   * includes its layer's prefix, and every value is present.
+   */
   Map<Octets, Optional<StoredValue>> wanted() {
     Map<Octets, Optional<StoredValue>> all = new HashMap<>();
     wanted.forEach(

@@ -241,9 +241,9 @@ public final class ApplyCommand implements Callable<Integer> {
               changes.makeInSteps(
                   store, steps, failed -> access.explain(writing(changes), failed)));
     } catch (CommandFailure failed) {
-      // The failure's outcome text says which keys were already written, but the caller overwrites
-      // that text with the number of applications done. To keep it, move it into the remedy text:
-      // remedy() returns both.
+      // Keep the part of the error that says which keys were already written. The caller replaces
+      // that part (the "outcome") with the number of finished applications. remedy() returns the
+      // outcome followed by the remedy, so pass both as the new failure's remedy.
       throw new CommandFailure(failed.exitCode(), failed.getMessage(), failed.remedy());
     }
   }

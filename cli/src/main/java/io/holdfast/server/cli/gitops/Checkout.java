@@ -51,7 +51,10 @@ final class Checkout {
   /** The result of a git command. The exit code is -1 if git could not be run. */
   private record Result(int exit, String output) {}
 
-  /** Matches an index entry that has the skip-worktree bit, or the mode of a submodule. */
+  /**
+   * Matches an entry of {@code git ls-files -t --stage -z} that may be missing from the working
+   * tree: a file with the skip-worktree bit, or a submodule (mode 160000). Group 1 is its path.
+   */
   private static final Pattern OMITTED =
       Pattern.compile("(?:^|\\x00)(?:S \\d+|. 160000) \\w+ \\d\\t([^\\x00]+)");
 

@@ -95,8 +95,10 @@ final class CommitOrder {
   }
 
   /**
-   * Finds the Git commit that last wrote each layer that is about to change, and adds it to {@code
-   * writers}. Each layer can have a different commit, because profiles may be applied separately.
+   * Searches the store's history for the Git commit that last wrote each layer that is about to
+   * change. Each layer can have a different commit, because profiles may be applied separately.
+   *
+   * @param writers receives each commit found, with a text such as "config/shop/ at revision 7"
    */
   private void addLastWriters(Comparison one, Map<Commit, String> writers) {
     Set<String> profiles =

@@ -67,14 +67,16 @@ final class ConfigServerDifferences {
   private final ConfigurationFolder folder;
 
   /**
-   * The profile sections of the shared files, by property. This map and the next are keyed by
-   * {@link Dialect#visibleRoot}, so the elements of a list share one entry.
+   * For each property, the profile-specific sections of the shared {@code application.yml} that set
+   * it. The keys are names from {@link Dialect#visibleRoot}, so the elements of a list share one
+   * entry.
    */
   private final Map<String, List<SharedSection>> sharedSections = new HashMap<>();
 
   /**
    * For each property, the different ways in which applications set it: for which profiles, and in
-   * which kind of file. Each way maps to the name of the first application that uses it.
+   * which kind of file. Each way maps to the name of the first application that uses it. The
+   * elements of a list count as one property.
    */
   private final Map<String, Map<Use, String>> uses = new HashMap<>();
 
@@ -85,7 +87,11 @@ final class ConfigServerDifferences {
     this.folder = folder;
   }
 
-  /** Adds an application. Call it once for each, with the shared {@code application} first. */
+  /**
+   * Checks an application's files for properties that Spring Cloud Config Server would resolve
+   * differently. Call it once for each application. Pass the shared layer, named
+   * {@code application}, first.
+   */
   void add(Comparison one) {
     if (one.files().stream().noneMatch(file -> file.source().spring())) {
       return;

@@ -63,7 +63,12 @@ final class ConfigurationFolder {
   private final String unmanagedText;
   private final Unmanaged unmanaged;
 
-  /** Lists the folder without reading a configuration file; throws {@link CommandFailure}. */
+  /**
+   * Lists a folder and assigns its files to applications, without parsing any configuration file.
+   *
+   * @throws CommandFailure if the options or the folder are invalid, for example because of an
+   *     unresolved merge conflict
+   */
   ConfigurationFolder(Path directory, FolderOptions options) {
     this.directory = directory;
     this.options = options;
@@ -90,7 +95,8 @@ final class ConfigurationFolder {
     excludeUnavailable(checkout.notCheckedOut());
     for (String name : options.applications()) {
       if (skipped.contains(name) && !applications.containsKey(name)) {
-        // Fail here, or the application would seem to have no files, and --prune would delete it.
+        // The user has named an application, but its entry is a file instead of a folder. Fail, or
+        // the application would seem to have no files, and --prune would delete it.
         throw invalid(name, "not a folder; perhaps " + CheckoutContent.LINK_AS_TEXT);
       }
     }
@@ -154,8 +160,8 @@ final class ConfigurationFolder {
   }
 
   /**
-   * Returns whether {@code --exclude} matches a path, and records the path if so. Returns false for
-   * a path that is already recorded.
+   * Adds a path to the excluded paths if {@code --exclude} matches it. Returns true only if it
+   * matches and was not added before.
    */
   private boolean exclude(String path) {
     return excluded.test(path) && excludedPaths.add(path);
@@ -311,8 +317,11 @@ final class ConfigurationFolder {
   }
 
   /**
-   * Returns the profiles for which an application has an excluded file. With {@code copies},
-   * excluded shared files such as {@code application-prod.yml} count too.
+   * Returns the profiles for which {@code --exclude} skips one of an application's files. An empty
+   * string stands for a file without a profile.
+   *
+   * @param copies whether excluded shared files such as {@code application-prod.yml} count too,
+   *     because their values may be copied into the application's layers
    */
   Set<String> excludedProfiles(String application, boolean copies) {
     Set<String> profiles = new TreeSet<>();
@@ -347,7 +356,11 @@ final class ConfigurationFolder {
             .orElse(parsed);
   }
 
-  /** Reads files of one application; throws a {@link CommandFailure} with the path and line. */
+  /**
+   * Parses the given files of one application.
+   *
+   * @throws CommandFailure if a file is invalid; the message has its path and the line
+   */
   List<ApplicationFile> read(List<Source> sources, Optional<Dialect> dialect) {
     List<ApplicationFile> files = sources.stream().map(one -> read(one, dialect)).toList();
     try {
@@ -393,7 +406,12 @@ final class ConfigurationFolder {
     }
   }
 
-  /** Merges the files of one application; throws {@link CommandFailure}. */
+  /**
+   * Merges the parsed files of one application into one set of properties for each layer.
+   *
+   * @param inherited the properties from files that all applications share, by profile and name
+   * @throws CommandFailure if the result cannot be stored as keys
+   */
   static ApplicationFiles merge(
       List<ApplicationFile> files, Map<String, Map<String, ApplicationFiles.Setting>> inherited) {
     try {

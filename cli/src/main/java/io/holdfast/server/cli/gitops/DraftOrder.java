@@ -51,8 +51,9 @@ record DraftOrder(Comparison shared, Comparison application) {
   }
 
   /**
-   * Returns the first of the properties for which the shared layer has a change that matches {@code
-   * inShared}. Different spellings of a name count as the same property.
+   * Returns the first name in {@code properties} that the shared layer also changes, counting only
+   * the changes that match {@code inShared}, such as deletions. Different spellings of a name count
+   * as the same property.
    */
   private Optional<String> firstOf(Stream<String> properties, Predicate<Change> inShared) {
     Dialect dialect = application.merged().dialect();
@@ -64,7 +65,11 @@ record DraftOrder(Comparison shared, Comparison application) {
     return one.names(wanted).map(ProfileNames::plain);
   }
 
-  /** The properties that the application's old or new values refer to. */
+  /**
+   * Returns the property names that the application's changed values refer to with {@code ${...}}.
+   *
+   * @param side selects the old or the new value of each change
+   */
   private Stream<String> references(Function<Change, Optional<KeyContent>> side) {
     return application.changes().all().stream()
         .flatMap(change -> side.apply(change).stream())

@@ -38,7 +38,8 @@ final class FlatNames {
   private final Set<String> profiles = new HashSet<>(USUAL_PROFILES);
 
   /**
-   * Collects the evidence from the names in a folder.
+   * Collects the file and folder names of a configuration folder. They decide whether a name such
+   * as {@code orders-api.yml} stands for an application or for a profile of "orders".
    *
    * @param stems the names of the top-level files, without their extensions
    * @param folders the applications that have a folder of their own
@@ -65,10 +66,9 @@ final class FlatNames {
     named.removeIf(name -> !given.contains(name) && !folders.contains(name));
     List<String> owners = owners(stem);
     if (!named.isEmpty()) {
-      // Of the applications that the user named or that have a folder, take the longest name that
-      // matches. If it only has a folder, it must not be shorter than a match with another file.
-      // For example, with orders/ and orders-api.yml, orders-api-prod.yml could belong to orders or
-      // to orders-api.
+      // Prefer the longest matching application that the user named or that has a folder. A folder
+      // alone does not decide if another file has a longer matching name. For example, with orders/
+      // and orders-api.yml, orders-api-prod.yml could belong to orders or to orders-api.
       String longest = named.get(named.size() - 1);
       if (given.contains(longest)
           || owners.stream().allMatch(one -> one.length() <= longest.length())) {

@@ -106,10 +106,10 @@ final class FolderLevel {
    */
   private boolean isApplication(Path entry) {
     String name = entry.getFileName().toString();
-    // Before the first apply, the store knows no application names. So if it has no shared layer
-    // yet, any entry at the top of a Git checkout may be an application. Once it has one, unknown
-    // entries are not counted: they may be folders such as dev and prod that hold only shared
-    // files.
+    // Before the first apply, the store knows no application names, so any entry at the top of a
+    // Git checkout may be an application. Assume that this is the case as long as the store has no
+    // shared layer. Afterwards, only known names count: other entries may be folders such as dev
+    // and prod that hold only shared files.
     boolean atTop = isTop(entry.getParent()) && !isKnown(SHARED);
     if (ConfigurationFolder.isConfiguration(name)) {
       String stem = ConfigurationFolder.stem(name);

@@ -136,7 +136,9 @@ final class FolderOptions {
   }
 
   /**
-   * Returns the dialect given by the option, or else the one that the application has published.
+   * Returns whether an application follows the rules of Spring Boot or of SmallRye Config. That is
+   * the value of {@code --dialect}, or else what the application has declared in its schema or an
+   * instance's status report. Empty if neither says.
    */
   Optional<Dialect> dialectOf(String application, PublishedDialects published) {
     return dialect.given().or(() -> published.of(target(application)).published());

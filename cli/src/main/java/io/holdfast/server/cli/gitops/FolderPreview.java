@@ -29,7 +29,12 @@ import java.util.stream.Stream;
  */
 final class FolderPreview {
   /**
-   * An application's comparison, the notes on its files and commits, and the changes to its drafts.
+   * Everything that is reported about one application, apart from the store's preview.
+   *
+   * @param one the comparison of its files with its stored keys
+   * @param notes messages about its files
+   * @param ofCommits refusals and warnings about overwriting a newer Git commit
+   * @param drafts the drafts to create, replace or withdraw
    */
   record Entry(
       Comparison one,
@@ -55,8 +60,8 @@ final class FolderPreview {
   private final Map<String, List<Finding>> sharedFindings = new LinkedHashMap<>();
 
   /**
-   * Whether the store accepts more than one transaction's changes in a revision; null until it is
-   * needed.
+   * Whether the store can write more changes in one revision than fit in an ordinary transaction;
+   * null until first needed.
    */
   private Boolean largeRevisions;
 
@@ -76,8 +81,10 @@ final class FolderPreview {
   }
 
   /**
-   * Previews the changes to a shared layer, which are written before all others. The applications
-   * in {@code joining} are written in the same revision, and {@code first} includes their changes.
+   * Previews the changes to a shared layer, which are written before those of the applications.
+   *
+   * @param first the changes of that revision: the layer's own, and those of {@code joining}
+   * @param joining the applications that are written in the same revision as the layer
    */
   void begin(String layer, Changes first, Set<String> joining) {
     joined.addAll(joining);
@@ -199,8 +206,10 @@ final class FolderPreview {
   }
 
   /**
-   * Returns the preview's findings for its revisions from {@code start} up to {@code end}. Adds a
-   * refusal if the changes exceed one revision, which etcd and older members do not report.
+   * Returns the findings of a preview for some of its revisions: those with an index from
+   * {@code start} (inclusive) to {@code end} (exclusive). Adds a refusal if {@code changes} must be
+   * written in one revision but are too large for that, because etcd and earlier releases do not
+   * report it.
    */
   private List<Finding> findings(Preview preview, Changes changes, int start, int end) {
     List<Finding> findings = new ArrayList<>(preview.findings());

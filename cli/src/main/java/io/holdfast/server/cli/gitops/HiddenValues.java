@@ -24,8 +24,11 @@ final class HiddenValues {
   private HiddenValues() {}
 
   /**
-   * Describes each stored key that overrides a value of the files, including those of the shared
-   * files.
+   * Returns a message for each stored key that stays after {@code apply} and overrides a value from
+   * the configuration files.
+   *
+   * @param update the planned writes of the application
+   * @param shared the planned writes of the shared layer, whose files count too
    */
   static List<String> of(ApplicationUpdate update, Optional<ApplicationUpdate> shared) {
     if (!update.leavesOtherKeys()) {

@@ -12,8 +12,9 @@ import java.util.function.Function;
 /** Prepares the next few applications on other threads, so that parsing overlaps with requests. */
 final class Lookahead {
   /**
-   * The number of applications prepared ahead. It is also the batch size, so the next batch is
-   * prepared while the store previews one.
+   * How many applications are prepared ahead on other threads. It is also the number of
+   * applications per preview request, so the next request is prepared while the store processes the
+   * current one.
    */
   static final int PENDING_MAX = 8;
 

@@ -63,7 +63,8 @@ final class MarkdownPlan {
     }
   }
 
-  // With titles and fences, these limits stay below the 65,536 characters of a comment on GitHub.
+  // The maximum length of each code block. Together with the headings and code fences, the blocks
+  // stay below GitHub's limit of 65,536 characters for a comment.
   private final Block errors = new Block(5_000);
   private final Block notes = new Block(5_000);
   private final Block changes = new Block(46_000);

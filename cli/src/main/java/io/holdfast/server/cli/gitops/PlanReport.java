@@ -152,7 +152,10 @@ final class PlanReport {
     }
   }
 
-  /** Prints a refusal, with the application's name if it has no key, and returns the line. */
+  /**
+   * Prints and records a reason why the store would refuse the write, and returns the printed line.
+   * If the finding names no key, the line names the application instead.
+   */
   private String refuse(String application, Finding found) {
     Finding refusal =
         found.key().isEmpty()

@@ -82,7 +82,10 @@ final class Planner {
    */
   private final SortedMap<String, List<String>> users;
 
-  /** The applications that have no changes, but drafts to withdraw. */
+  /**
+   * The applications whose files match their stored keys, but that still have a draft from an
+   * earlier run. {@code apply} withdraws those drafts.
+   */
   private final SortedSet<String> reverted = new ConcurrentSkipListSet<>();
 
   /**
@@ -133,8 +136,9 @@ final class Planner {
   }
 
   /**
-   * Compares an application's files with its keys. {@code absent} says that it is known to have no
-   * keys.
+   * Compares the files of the application {@code name} with its stored keys.
+   *
+   * @param absent whether the application is known to have no keys, so that the store is not read
    */
   private Comparison compare(String name, boolean absent) {
     List<ApplicationFile> parsed = folder.read(name, published);
@@ -216,8 +220,8 @@ final class Planner {
       }
     }
     preview.flush();
-    // Report the shared layers last. Their report shows the effect on applications that have no
-    // changes of their own, and only now is it known which those are.
+    // Report the shared layers last. Their report includes the effect on applications that have no
+    // changes of their own, and those are known only after all applications have been compared.
     leading.forEach(
         one ->
             preview.addShared(
@@ -236,15 +240,19 @@ final class Planner {
   }
 
   /**
-   * Previews the shared layers that get a revision of their own, which are written before the
-   * applications. Removes them from {@code names}, and returns them.
+   * Previews the changes to the shared layers, which are written before those of the applications.
+   * A shared layer that is written in the same revision as an earlier one is left out.
+   *
+   * @param names the applications and shared layers that remain to be planned; the returned layers
+   *     are removed from it
+   * @return the shared layers that were not left out
    */
   private List<Comparison> beginWith(
       List<Comparison> shared, Set<String> names, FolderPreview preview, boolean drafts) {
     List<Comparison> leading = new ArrayList<>();
     for (Comparison one : shared) {
-      // Skip a shared layer whose changes are written together with those of an earlier shared
-      // layer. It stays in names, and is reported later like an ordinary application.
+      // Skip a shared layer that is written in the same revision as an earlier shared layer. It is
+      // planned and reported later, like an ordinary application.
       if (!isJoined(one.name())) {
         names.remove(one.name());
         leading.add(one);
@@ -401,9 +409,10 @@ final class Planner {
   }
 
   /**
-   * Returns the changes to write in a shared layer's revision. They include those of applications
-   * that take over a property from the layer, so that the property is never missing between two
-   * revisions.
+   * Returns the changes to write in the same revision as those of a shared layer, including the
+   * layer's own. If a property moves from the shared layer to one of the applications in
+   * {@code others}, that application's changes are included if they fit. Otherwise the property
+   * would be missing between two revisions.
    */
   private Changes join(Comparison shared, Set<String> others) {
     Set<String> leaving = shared.names(Comparison.DELETES).collect(Collectors.toSet());
@@ -499,8 +508,9 @@ final class Planner {
   }
 
   /**
-   * Returns the stored applications that the user may read; empty if the options select some, or
-   * the user may not list them.
+   * Returns the names of the applications in the store that the user may read. Returns an empty
+   * {@code Optional} if {@code --application} is given, or if the user may not list the
+   * applications.
    */
   private Optional<SortedSet<String>> storedApplications(PlanReport report) {
     if (!options.applications().isEmpty()) {
@@ -527,8 +537,9 @@ final class Planner {
   }
 
   /**
-   * Returns the applications that change, each with its {@link Comparison#digestOfChanges}, or with
-   * an empty string if this planner does not hash.
+   * Maps the name of each application that changes to a hash of its changes
+   * ({@link Comparison#digestOfChanges}). The hashes are empty strings if this planner was created
+   * without hashing.
    */
   SortedMap<String, String> changed() {
     return changed;

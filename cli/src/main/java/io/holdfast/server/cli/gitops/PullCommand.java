@@ -67,17 +67,23 @@ import picocli.CommandLine.Spec;
     })
 public final class PullCommand implements Callable<Integer> {
   /**
-   * Matches a name that is valid in a file name on every platform, and that {@code plan} does not
-   * skip.
+   * Matches an application or profile name that is safe to use in a file name on every platform. It
+   * must not start with a dot either, because {@code holdfast plan} skips hidden entries.
    */
   private static final Pattern FILE_NAME =
       Pattern.compile(
           "(?i)(?!(con|prn|aux|nul|com\\d|lpt\\d)(\\..*)?$|[. ])[^\\\\/:*?\"<>|,\\p{Cntrl}]{1,100}(?<![. ])");
 
-  /** Matches a reference without a default value, which discloses no secret. */
+  /**
+   * Matches a property reference without a default value, such as {@code ${DB_PASSWORD}}. Such a
+   * reference discloses no secret.
+   */
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]++:?}");
 
-  /** Matches a line of a document whose value is only a reference without a default. */
+  /**
+   * Matches a line of a YAML or properties file whose whole value is a property reference without a
+   * default, such as {@code password: ${DB_PASSWORD}}.
+   */
   private static final Pattern PLACEHOLDER_LINE =
       Pattern.compile(
           "(?m)^[ \\t]*+[\\w.%-]++[ \\t]*+[:=][ \\t]*+[\"']?" + PLACEHOLDER + "[\"']?[ \\t]*+$");
@@ -178,7 +184,11 @@ public final class PullCommand implements Callable<Integer> {
     }
   }
 
-  /** Reads an application; empty if the user may read only a part of it, and has not named it. */
+  /**
+   * Reads an application's stored keys. If the user may read only some of them, this fails if
+   * {@code --application} is given. Otherwise it prints an error and returns empty, so that the
+   * other applications are still pulled.
+   */
   private Optional<StoredApplication> read(Connection store, Access access, String name) {
     try {
       return Optional.of(StoredApplication.read(store, access, options, name, Set.of(), true));

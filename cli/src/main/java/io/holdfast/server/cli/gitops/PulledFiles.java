@@ -32,7 +32,10 @@ record PulledFiles(
     Unmanaged unmanaged,
     Optional<Dialect> dialect,
     SpringPrecedence spring) {
-  /** Whether applying these files would change nothing, even with {@code --prune}. */
+  /**
+   * Returns whether the files match the stored application exactly: {@code holdfast apply} would
+   * change nothing, even with {@code --prune}.
+   */
   boolean areGivenBy(List<ApplicationFile> files) {
     ApplicationUpdate update = update(files);
     return update.changes().isEmpty() && !update.leavesEntries();
@@ -91,8 +94,9 @@ record PulledFiles(
       Syntax ofDocument = document.get().document().orElseThrow().syntax();
       files.add(file(stem, profile, ofDocument, layer.textOf(document.get())));
       keys.remove(prefix.concat(document.get().key()));
-      // In the store, the layer's single keys override its document. Write them to a file that
-      // takes precedence over the document's file.
+      // The layer has a stored document, such as application.yaml, and its other keys override that
+      // document. To keep this precedence, write those keys to a .properties file. If the document
+      // is one too, name the new file after the application.
       own = Syntax.PROPERTIES;
       stem = ofDocument == own ? stored.name() : stem;
     }

@@ -70,8 +70,8 @@ final class Refusals {
   }
 
   /**
-   * Returns the failure for all refusals. It repeats the first, because the output of many
-   * applications may have followed it.
+   * Returns the error that ends the command if the store would refuse any write. Its message counts
+   * the refusals and repeats the first one, which may have scrolled out of view by then.
    */
   CommandFailure failure(int exitCode) {
     Finding first = firsts.get(0);

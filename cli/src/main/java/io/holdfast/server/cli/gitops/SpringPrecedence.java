@@ -73,8 +73,9 @@ final class SpringPrecedence {
   }
 
   /**
-   * Returns a test for whether the application's own files set a property, which in the store would
-   * override the value from a shared file such as {@code application-prod.yml}.
+   * Returns a predicate that tests whether the application's own files set a property of a given
+   * name. In the store, such a property overrides the value from a shared file such as
+   * {@code application-prod.yml}.
    */
   private Predicate<String> hiddenBy(String application, List<ApplicationFile> files) {
     Dialect dialect = files.get(0).dialect();
@@ -181,10 +182,11 @@ final class SpringPrecedence {
   }
 
   /**
-   * Returns a note for each shared value that {@link #merge} has copied into the application's own
-   * layers.
+   * Returns a note for each value that {@link #merge} has copied from a shared file, such as
+   * {@code application-prod.yml}, into the application's own layer. The copy makes the value take
+   * precedence, as it does in Spring Cloud Config.
    *
-   * @throws CommandFailure if a copy would not be encrypted at rest like its original
+   * @throws CommandFailure if the original is encrypted at rest and the copy would not be
    */
   List<String> copies(Comparison own) {
     List<String> notes = new ArrayList<>();

@@ -129,15 +129,18 @@ record StoredApplication(ApplicationKeys place, SortedMap<String, StoredLayer> l
     }
   }
 
-  /** Returns the layers that have a readable key; empty if the store cannot list them. */
+  /**
+   * Returns the key prefixes of the layers under {@code root} that have a key that the user may
+   * read. Returns an empty {@code Optional} if the store cannot list layers.
+   */
   private static Optional<List<String>> listLayers(Connection store, String root) {
     return Plans.ifAvailable(() -> Administration.of(store).schemas().layers(root));
   }
 
   /**
-   * Returns the applications under {@code root} that have a key that the user may read. With etcd
-   * and earlier releases, the result is empty unless the user may read everything under {@code
-   * root}.
+   * Returns the names of the applications under {@code root} that have a key that the user may
+   * read. etcd and earlier Holdfast releases cannot list them selectively. There, the result is an
+   * empty {@code Optional} unless the user may read everything under {@code root}.
    */
   static Optional<SortedSet<String>> names(Connection store, String root) {
     Optional<List<String>> layers = listLayers(store, root);

@@ -72,8 +72,8 @@ final class StoredLayer {
     if (StoredDocument.of(key.toString(), held.contentType()).isEmpty()) {
       return held.plainText();
     }
-    // The key's name looks like a file name, but may be a plain property such as
-    // quarkus.log.console.json. Parse the key as an application would to find out.
+    // The key's name looks like a file name, but may be that of an ordinary property, such as
+    // quarkus.log.console.json. To find out which it is, parse the key as an application would.
     return new StoredKey(key, 0, held, true)
         .read().claims().stream()
             .findFirst()
@@ -96,7 +96,7 @@ final class StoredLayer {
     return contents;
   }
 
-  /** Whether a running program keeps the key alive. */
+  /** Returns whether the key exists and has a lease that a client keeps alive. */
   boolean isLeased(Octets key) {
     return contents.containsKey(key) && contents.get(key).hasLeaseHolder();
   }

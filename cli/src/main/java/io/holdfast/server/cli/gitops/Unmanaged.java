@@ -22,11 +22,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The properties that a folder does not manage, and that {@code apply} leaves unchanged.
+ * The properties that {@code holdfast apply} leaves unchanged in the store, because the
+ * configuration folder declares that it does not manage them.
  *
- * @param rules the lines of its {@link #FILE}
- * @param excluded the profiles of the files that {@code --exclude} skips; empty text for a base
- *     file
+ * @param rules the name patterns from the folder's file {@code .holdfast-unmanaged}
+ * @param excluded the profiles of the files that {@code --exclude} skips; an empty string stands
+ *     for a file without a profile
  */
 record Unmanaged(List<Rule> rules, Set<String> excluded) {
   static final String FILE = ".holdfast-unmanaged";
@@ -66,7 +67,12 @@ record Unmanaged(List<Rule> rules, Set<String> excluded) {
       return new Property(profiles, ProfileNames.plain(name));
     }
 
-    /** The entries of a document in the layer of a profile, with their values. */
+    /**
+     * Returns the properties that a stored document (such as a YAML file in one key) sets, each
+     * with its value.
+     *
+     * @param profile the profile of the layer that holds the document; empty for the base layer
+     */
     static Map<Property, Octets> in(String profile, StoredKey key) {
       StoredDocument document = key.document().orElseThrow();
       Map<Property, Octets> entries = new LinkedHashMap<>();
@@ -91,8 +97,9 @@ record Unmanaged(List<Rule> rules, Set<String> excluded) {
     }
 
     /**
-     * Returns the lines that declare this property unmanaged, leaving the same name in other layers
-     * managed.
+     * Returns the lines for {@code .holdfast-unmanaged} that declare this property unmanaged, such
+     * as {@code orders,prod/db.password}. There is one line for each of its profiles, so that the
+     * same name stays managed in other layers.
      */
     Stream<String> lines(String application) {
       String start = new ApplicationKeys("", application).profilesPrefix();
@@ -127,8 +134,8 @@ record Unmanaged(List<Rule> rules, Set<String> excluded) {
       if (parts.group(2) == null
           && !application.equals(ANY)
           && !applications.contains(application)) {
-        // A line such as db/password may also be the key of the property db.password, so match it
-        // that way too.
+        // The text before the slash is not a known application. So a line such as db/password may
+        // be meant as the key of the property db.password. Add a rule for that reading too.
         rules.add(Rule.of(ANY, ANY, line));
       }
     }
@@ -136,8 +143,9 @@ record Unmanaged(List<Rule> rules, Set<String> excluded) {
   }
 
   /**
-   * Normalizes a name to Spring's relaxed form in either dialect, so that a wrongly guessed dialect
-   * deletes nothing.
+   * Normalizes a property name as Spring's relaxed binding does, so that different spellings match.
+   * This is done for SmallRye Config applications too, so that a wrong guess of the framework
+   * cannot get an unmanaged property deleted.
    */
   private static String normalized(String name) {
     return SpringNames.visible(name.replace('/', '.').replace('[', '.').replace("]", ""))
@@ -175,7 +183,12 @@ record Unmanaged(List<Rule> rules, Set<String> excluded) {
     return layer.names().containsKey(key) && has(layer.profile(), layer.names().get(key));
   }
 
-  /** The unmanaged entries of a document, with their values. */
+  /**
+   * Returns those properties of a stored document (such as a YAML file in one key) that are
+   * declared unmanaged, each with its value.
+   *
+   * @param profile the profile of the layer that holds the document; empty for the base layer
+   */
   Map<Property, Octets> in(String profile, StoredKey document) {
     Map<Property, Octets> entries =
         rules.isEmpty() ? new LinkedHashMap<>() : Property.in(profile, document);

@@ -9,8 +9,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The options for how {@code apply} writes. {@code plan} takes them too, because they decide what
- * is refused.
+ * The options that control how {@code holdfast apply} writes, such as {@code --draft} and
+ * {@code --in-steps}. {@code holdfast plan} takes them too, because they affect whether a change
+ * would be refused.
  */
 final class WriteOptions {
   @Mixin private OverrideOption override = new OverrideOption();

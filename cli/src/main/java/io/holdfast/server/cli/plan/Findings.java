@@ -65,7 +65,10 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
     return (withKey ? finding.key() + ": " : "") + finding.message();
   }
 
-  /** Prints the first warnings, and then all refusals. Many similar warnings take one line. */
+  /**
+   * Prints the warnings, up to a maximum number, and then all refusals. If many warnings differ
+   * only in the property's name, they are combined into one line.
+   */
   public static void print(List<Finding> findings, Consumer<String> notes) {
     List<String> warnings =
         findings.stream()

@@ -213,7 +213,11 @@ public final class PlanText {
     return text.toString();
   }
 
-  /** Formats a value with its expansion, or as a mask. The result is not escaped for a terminal. */
+  /**
+   * Formats a property's value, or a mask if the value is hidden. If the plan has the result of
+   * expanding its {@code ${...}} references, that follows in brackets. The text is not escaped for
+   * a terminal.
+   */
   public static String value(Plan.Value value) {
     String raw = value.value().isPresent() ? quoted(value.value().get()) : MASK;
     return value.expanded().isEmpty() ? raw : raw + " [" + quoted(value.expanded().get()) + "]";

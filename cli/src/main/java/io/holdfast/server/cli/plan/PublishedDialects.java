@@ -40,7 +40,12 @@ public final class PublishedDialects {
     schemas = Administration.of(store).schemas();
   }
 
-  /** Asks for many applications at once, so that {@link #of} needs no request for them. */
+  /**
+   * Requests and caches the dialects (Spring Boot or SmallRye Config) of many applications at once,
+   * so that {@link #of} needs no request for them.
+   *
+   * @param targets the applications' key prefixes
+   */
   public void load(List<String> targets) {
     Optional<Map<String, KnownDialect>> answer = ask(targets);
     recordable = answer.isPresent();
@@ -73,8 +78,13 @@ public final class PublishedDialects {
   }
 
   /**
-   * Returns whether the store would otherwise assume another dialect for the application, and
-   * supports recording this one with {@link #record}.
+   * Returns whether {@link #record} would store {@code used} as an application's dialect (Spring
+   * Boot or SmallRye Config). It would if the store assumes another dialect, and supports recording
+   * one.
+   *
+   * @param target the application's key prefix
+   * @param overrule whether to replace a dialect that the store only presumes. One that the
+   *     application has declared is never replaced.
    */
   public boolean isNew(String target, Dialect used, boolean overrule) {
     return differs(target, of(target), used, overrule) && recordable;

@@ -68,7 +68,10 @@ public final class RestartAdvice {
         layerOf(done), () -> all.plan(done.name() + "@" + done.draft().id(), Plan.Options.DEFAULT));
   }
 
-  /** Returns the command that restarts the waiting instances of a rollout. */
+  /**
+   * Returns the {@code holdfast rollout restart} command line that restarts the instances that need
+   * a restart to use a finished rollout's values.
+   */
   public static String command(Rollout done) {
     return command(layerOf(done));
   }

@@ -37,7 +37,7 @@ public final class SecretKeys {
         name.substring(layers.prefixOf(name).orElse("").length()), values.map(Bytes::asUtf8));
   }
 
-  /** The keys that a preview masks. */
+  /** Returns the keys whose writes the preview marks as secret, so that their values are masked. */
   public static Set<String> in(Preview preview) {
     return preview.writes().stream()
         .filter(Preview.Write::secret)

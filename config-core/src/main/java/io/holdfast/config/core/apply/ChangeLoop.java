@@ -66,9 +66,10 @@ public final class ChangeLoop {
   private volatile boolean committing;
 
   /**
-   * Creates the loop of an application that has started with the given values.
+   * Creates the object that applies configuration changes to one application.
    *
-   * @param latest returns what the stores have now
+   * @param first the values that the application has started with
+   * @param latest returns the current values of the stores
    * @param requestPublication makes another thread call {@link #publishDuringCommit}
    */
   public ChangeLoop(
@@ -106,7 +107,10 @@ public final class ChangeLoop {
     }
   }
 
-  /** Applies what is valid of the latest values, and reports the result. */
+  /**
+   * Applies the stores' latest values to the application, and passes the result to {@code report}.
+   * A property whose new value is rejected keeps its previous value.
+   */
   public void apply(Consumer<Result> report) {
     adapter.inContext(
         () -> {
@@ -172,10 +176,10 @@ public final class ChangeLoop {
   }
 
   /**
-   * Keeps values that a setter or bean has just rejected from passing the next validation. The
-   * adapter validates only beans whose values change, so it would not notice them. This adds each
-   * such rejection to {@code round} again, unless {@code candidate} has other values for the
-   * rejecting bean.
+   * Adds to {@code round} the rejections that setters or beans have raised during the last update,
+   * and that are not undone yet. Validation would miss them, because it checks only beans whose
+   * values change. A rejection is left out if {@code candidate} has other values for the rejecting
+   * bean.
    */
   private void repeatRefusals(Snapshots candidate, Round round) {
     for (Rejection one : awaitingUndo) {
@@ -295,9 +299,9 @@ public final class ChangeLoop {
     boolean mustBeUndone() {
       synchronized (ChangeLoop.this) {
         if (followsRefusal) {
-          // The previous update of the beans was rejected, and this is the next try. A rejection
-          // from the adapter names only the properties that differ between the two tries. Extend it
-          // to all properties that the bean reads and that differ from before the change.
+          // This update is a retry after a bean or setter rejected the previous one. A new
+          // rejection names only the properties that differ between the two updates. Extend it to
+          // all properties that the bean reads and that differ from their values before the change.
           holdChangedInputs(committed, round);
           if (!round.isFinal() && round.rejections.stream().anyMatch(this::refusesBaseline)) {
             returnToOrigin(committed, round);
@@ -308,8 +312,9 @@ public final class ChangeLoop {
         }
         awaitingUndo = List.copyOf(round.rejections);
         Set<String> refused = unitsOf(round.rejections);
-        // Do not keep the rejection of a bean whose properties another thread has changed
-        // meanwhile, because that bean is validated again.
+        // Remember the rejections, so that their properties keep the previous values. Leave out a
+        // rejection if another thread has meanwhile changed a property that its bean reads, because
+        // that bean is validated again.
         round.rejections.stream()
             .filter(
                 one ->
@@ -320,8 +325,9 @@ public final class ChangeLoop {
         if (latest.get() != stored) {
           baseline = committed.keeping(refused, baseline);
         }
-        // Make the next validation treat the values that arrived during this update as new. They
-        // may already correct the rejected ones.
+        // Reset the last seen store values to those that this update began with. The next
+        // validation then treats any values that arrived during the update as new. They may already
+        // correct the rejected ones.
         offered = stored;
         needsValidation = true;
         return true;

@@ -50,7 +50,10 @@ public final class Facts {
     sameAsBuild = Optional.of(sameValue);
   }
 
-  /** Records that a higher-priority source or key overrides the property. The first call counts. */
+  /**
+   * Records that a higher-priority configuration source or key overrides the property. If this is
+   * called several times, the first {@code source} is kept.
+   */
   public void overriddenBy(String source) {
     override = override.or(() -> Optional.of(source));
   }
@@ -70,22 +73,34 @@ public final class Facts {
     ignored = Optional.of(reason);
   }
 
-  /** Records code that is known to run with an earlier value. */
+  /**
+   * Records the names of application code that is known to still use an outdated value of the
+   * property.
+   */
   void keptBy(Collection<String> readers) {
     stale.addAll(readers);
   }
 
-  /** Records code that has read an earlier value, and was not seen to read it again. */
+  /**
+   * Records the names of application code that has read an earlier value of the property, and was
+   * not seen to read the property again.
+   */
   public void readEarlierBy(Collection<String> readers) {
     earlier.addAll(readers);
   }
 
-  /** Records code that will read the property once, and has not run yet. */
+  /**
+   * Records the name of application code that will read the property only once, and has not run
+   * yet.
+   */
   public void awaitedBy(String reader) {
     waiting.add(reader + " (not run yet)");
   }
 
-  /** Records code that may or may not run with an earlier value. */
+  /**
+   * Records the names of application code that might still use an outdated value of the property.
+   * Whether it does is not known.
+   */
   public void possiblyKeptBy(Collection<String> readers) {
     possible.addAll(readers);
   }

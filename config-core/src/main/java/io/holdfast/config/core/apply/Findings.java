@@ -49,8 +49,9 @@ public final class Findings {
   }
 
   /**
-   * Records that some code has received the new value of a property, which other code may have
-   * missed.
+   * Records that the field or bean named {@code title} has received the new value of the property
+   * {@code name}. If other code still has the old value, the restart warning then says that the
+   * change is only partly in effect.
    */
   public void followed(String name, String title) {
     followers.putIfAbsent(name, title);

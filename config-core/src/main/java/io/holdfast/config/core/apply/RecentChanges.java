@@ -23,8 +23,8 @@ public final class RecentChanges<T> {
   }
 
   /**
-   * Removes a property, unless it has changed again and was added with other data than {@code
-   * note}.
+   * Removes the property {@code name} if its recorded data still equals {@code note}. A property
+   * that was recorded again with other data stays.
    */
   public synchronized void remove(String name, T note) {
     notes.remove(name, note);

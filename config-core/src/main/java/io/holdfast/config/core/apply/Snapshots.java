@@ -26,7 +26,7 @@ public record Snapshots(Map<LiveStore, ConfigSnapshot> byStore) {
     return new Snapshots(all);
   }
 
-  /** Returns the highest revision. */
+  /** Returns the highest revision among the stores' snapshots, or 0 if there are none. */
   public long revision() {
     long highest = 0;
     for (ConfigSnapshot snapshot : byStore.values()) {
@@ -66,8 +66,9 @@ public record Snapshots(Map<LiveStore, ConfigSnapshot> byStore) {
   }
 
   /**
-   * Returns a copy in which some properties have their values from {@code earlier}. They are given
-   * by {@link Rejection#unit}, so a list is always kept whole.
+   * Returns a copy in which the properties named in {@code units} have their values from
+   * {@code earlier}. Each name, as {@link Rejection#unit} returns it, covers all elements of a list
+   * under every profile, so a list is always reverted as a whole.
    */
   Snapshots keeping(Set<String> units, Snapshots earlier) {
     if (units.isEmpty()) {

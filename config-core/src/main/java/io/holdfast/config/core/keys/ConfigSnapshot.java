@@ -77,13 +77,20 @@ public record ConfigSnapshot(
         .toList();
   }
 
-  /** Returns a copy that is marked as a rollout's changes on top of {@code stored}. */
+  /**
+   * Returns a copy that remembers {@code stored} as the snapshot without any rollout's changes. The
+   * copy keeps this snapshot's properties, which include those changes, and takes its revision and
+   * source keys from {@code stored}.
+   */
   public ConfigSnapshot above(ConfigSnapshot stored) {
     return new ConfigSnapshot(
         stored.revision, properties, firstElements, Optional.of(stored), stored.source);
   }
 
-  /** This snapshot without the changes of rollouts. */
+  /**
+   * Returns the values as they are stored, without the changes that rollouts apply on top of them.
+   * That is this snapshot itself if it has no such changes.
+   */
   public ConfigSnapshot stored() {
     return beneath.orElse(this);
   }

@@ -134,7 +134,10 @@ public final class Overlays {
     return keys.sizeWith(claims);
   }
 
-  /** The keys that are unreadable, stored or overlaid, each with the reason. */
+  /**
+   * Returns the reason for each key whose value cannot be read as properties. This covers both the
+   * stored keys and those that rollouts apply on top of them.
+   */
   public Map<String, String> problems() {
     if (isEmpty()) {
       return keys.problems();
@@ -158,8 +161,12 @@ public final class Overlays {
   }
 
   /**
-   * Returns the properties that a rollout changes on this instance. One whose change has no effect
-   * maps to the higher-priority key that overrides it; the others map to empty.
+   * Returns the names of the properties that a rollout changes on this instance. If a
+   * higher-priority key overrides a property, so that its change has no effect, the name maps to
+   * that key. All other names map to empty.
+   *
+   * @param run identifies this run of the rollout
+   * @param present the values in effect, including the rollout's changes
    */
   public Map<String, Optional<String>> concerned(String run, ConfigSnapshot present) {
     Map<Bytes, List<StoredClaim>> own =

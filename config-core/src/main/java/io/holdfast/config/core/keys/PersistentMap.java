@@ -126,8 +126,8 @@ public final class PersistentMap<V> extends AbstractMap<String, V> {
 
   private static int partOf(Object key) {
     int hash = key.hashCode();
-    // Mix in the high bits: each small map uses the low bits for its own buckets, so they must
-    // vary.
+    // Mix in the hash's high bits when choosing the sub-map for a key. If only the low bits chose
+    // it, all keys of a sub-map would have the same low bits, and collide in its buckets.
     return (hash ^ (hash >>> 10) ^ (hash >>> 20)) & (PARTS - 1);
   }
 

@@ -35,7 +35,10 @@ public final class Retention {
    */
   public enum Past {
     HAD_KEYS,
-    /** The layer was empty, or the store has not reached that revision. */
+    /**
+     * The history shows no keys: the layer was empty at the revision that was read, or the store
+     * has not reached that revision.
+     */
     HAD_NONE,
     COMPACTED
   }
@@ -120,8 +123,9 @@ public final class Retention {
   }
 
   /**
-   * Returns whether a listed key is the same one that the application already knew, judging by its
-   * revisions. That holds after a restore from a backup, but not if the key was created again.
+   * Returns whether a key from the store is a version of a key that the application already knew,
+   * judging by its creation and modification revisions. That is true after a restore from a backup,
+   * but not if the key was created again.
    */
   private boolean isOfKnownHistory(KeyValue key) {
     return SourceKeys.name(key)
@@ -162,9 +166,10 @@ public final class Retention {
     Map<Bytes, KeyValue> merged = new LinkedHashMap<>();
     listing.keyValues().forEach(key -> merged.put(key.key(), key));
     for (String layer : retains ? lost : Set.<String>of()) {
-      // Choose the keys to retain. If the layer was already lost before and the store has not been
-      // replaced again, only the keys retained back then can stay. Any key that was written since
-      // and is missing now was deleted on purpose.
+      // Choose which missing keys the application may keep using. Normally all known keys of the
+      // layer qualify. But if this same store had lost the layer before, only the keys kept from
+      // that loss qualify. A key that was written after that loss and is missing now was deleted on
+      // purpose.
       boolean sameStore =
           (continuous || (!contradicted && pasts.get(layer) == Past.HAD_KEYS))
               && known.retained().contains(layer);
@@ -188,9 +193,9 @@ public final class Retention {
   }
 
   /**
-   * Returns those of a layer's lost keys that the application keeps using, because no stored key
-   * replaces them. If there are any, adds the layer's prefix and the names of its stored keys to
-   * {@code entries}, which becomes {@link SourceKeys#retained}.
+   * Returns the keys in {@code lost} that the application keeps using, because no key in
+   * {@code stored} replaces them. If there are any, also adds the layer's prefix and the names of
+   * the stored keys to {@code entries}, from which the caller builds {@link SourceKeys#retained}.
    */
   private List<KeyValue> retain(
       String layer, List<KeyValue> lost, List<KeyValue> stored, Set<String> entries) {
@@ -238,8 +243,9 @@ public final class Retention {
   }
 
   /**
-   * Processes a batch of watch events. Adds a delete event for each lost key that is no longer
-   * retained because of them.
+   * Processes a batch of watch events, and returns the events to apply. The application may still
+   * be using keys that the store has lost. For each such key that the batch makes obsolete, the
+   * result has an additional delete event.
    */
   public Step<WatchEvent> changed(WatchBatch batch) {
     Set<String> refilled = new HashSet<>();
@@ -271,8 +277,12 @@ public final class Retention {
   }
 
   /**
-   * Returns the {@link Accident} that a change amounts to, if any: a lost layer was written again,
-   * or a deletion has emptied a layer or removed more than half of the keys.
+   * Returns the {@link Accident} that a batch of watch events amounts to, if any. Either a layer
+   * that the store had lost was written again, or deletions have emptied a layer or removed more
+   * than half of the keys.
+   *
+   * @param retained what {@link SourceKeys#retained} will be after the batch
+   * @param nextSizes the number of keys in each non-empty layer after the batch
    */
   private Optional<Accident> accident(Set<String> retained, Map<String, Integer> nextSizes) {
     if (!retained.containsAll(known.retainedLayers())) {
@@ -303,8 +313,9 @@ public final class Retention {
     if (key.modRevision() > revision || layerOf(key).isEmpty()) {
       return false;
     }
-    // A cache file of an earlier release has no cluster ID, and its keys are neither complete nor
-    // exact, so only compare revisions.
+    // A cluster ID of 0 means that the known keys come from a cache file of an earlier release.
+    // Such keys are neither complete nor exact, so only check whether the key's revision has gone
+    // backwards.
     return known.clusterId() == 0
         ? seen(key).filter(former -> former.modRevision() > key.modRevision()).isPresent()
         : SourceKeys.name(key).isPresent() && !(isUnmodified(key) && known.holds(key));
@@ -329,7 +340,10 @@ public final class Retention {
     return seen(key).filter(former -> former.modRevision() == key.modRevision()).isPresent();
   }
 
-  /** Returns this key as the store had it when it was last seen. */
+  /**
+   * Returns the version of a key that the application last saw in the store. Empty if the key is
+   * unknown, or if the store had already lost it by then.
+   */
   private Optional<KeyValue> seen(KeyValue key) {
     return SourceKeys.name(key).filter(name -> !known.retains(name)).map(known.keys()::get);
   }

@@ -149,7 +149,7 @@ public final class StoredKeys {
     }
   }
 
-  /** How many keys give properties. */
+  /** Returns the number of keys that set at least one property. */
   public int size() {
     return claims.size();
   }
@@ -208,8 +208,10 @@ public final class StoredKeys {
   }
 
   /**
-   * Returns the winning value of a property. If it is a single key that overrides a document's
-   * entry in the same layer, it takes that entry's position, so that the order of a map is kept.
+   * Returns the property that {@code winner}, the candidate value with the highest precedence,
+   * sets. A key that holds a single property may override an entry of a document (such as a YAML
+   * file) in the same layer. The property then inherits that entry's position from
+   * {@code inDocuments}, so that map entries keep their order.
    */
   private static StoredProperty placed(StoredClaim winner, Map<String, EntryOrder> inDocuments) {
     EntryOrder order = inDocuments.get(winner.name());
@@ -224,8 +226,8 @@ public final class StoredKeys {
   }
 
   /**
-   * Returns what {@link #size} would be if these keys set the given properties instead of their
-   * stored ones.
+   * Returns how many keys would set a property if each key in {@code replacing} set the properties
+   * listed there instead of its stored ones.
    */
   int sizeWith(Map<Bytes, List<StoredClaim>> replacing) {
     int size = size();
@@ -236,8 +238,10 @@ public final class StoredKeys {
   }
 
   /**
-   * Returns how the properties would change if these keys set the given values instead of their
-   * stored ones. Modifies nothing; call it after {@link #takeUpdates}.
+   * Computes how the properties would change if each key in {@code replacing} set the values listed
+   * there instead of its stored ones. Modifies nothing; call it after {@link #takeUpdates}.
+   *
+   * @return the new value of each affected property by name; empty for one that would be removed
    */
   Map<String, Optional<StoredProperty>> updatesWith(Map<Bytes, List<StoredClaim>> replacing) {
     Map<String, Optional<StoredProperty>> updates = new HashMap<>();

@@ -18,8 +18,8 @@ public final class JvmExit {
    */
   public static boolean hasBegun() {
     try {
-      // This removes nothing, because the thread is not a pending hook, but it throws during
-      // shutdown.
+      // removeShutdownHook() throws once the JVM is shutting down. Otherwise this call has no
+      // effect, because the current thread is not a registered hook.
       Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
       return false;
     } catch (IllegalStateException shuttingDown) {

@@ -152,8 +152,9 @@ public final class Participant {
           "starting with the stored values: cannot ask whether a rollout selects this instance: {0}",
           failure.getMessage());
       synchronized (this) {
-        // The request may have succeeded, so a rollout may have selected the old ID although this
-        // instance starts without its changes. Take a new ID.
+        // The store may have processed the failed request, and a rollout may then have selected
+        // this instance by its ID. But the instance now starts without any rollout's changes. Take
+        // a new ID, so that it is not mistaken for the selected one.
         id = newId();
       }
     }
@@ -275,8 +276,9 @@ public final class Participant {
   }
 
   /**
-   * Starts a {@link Trial} for each rollout that has newly selected this instance, ends those of
-   * rollouts that no longer do, and passes on the leader's requests for health checks.
+   * Starts a {@link Trial} for each rollout that has newly selected this instance, and ends the
+   * trial of each rollout that no longer selects it. Passes the leader's requests for health checks
+   * to the remaining trials.
    */
   private void reconcile() {
     Map<String, Assignment> byRun = new HashMap<>();
@@ -316,8 +318,9 @@ public final class Participant {
               : trials.values().stream().anyMatch(Trial::isStarting);
       Optional<RestartConsent.Answer> restart =
           restarts.filter(own -> watching).flatMap(RestartResponder::offer);
-      // Stay visible to rollouts even before the health checks are attached, because a rollback
-      // must be able to restart an instance whose start hangs.
+      // Decide whether the status report includes this instance's ID, which makes it visible to
+      // rollouts. It may do so before the health checks are attached, because a rollback must be
+      // able to restart an instance whose start hangs.
       boolean eligible =
           watching && (context.probe().isAttached() || !trials.isEmpty() || restart.isPresent());
       report.takesPart(
@@ -408,8 +411,9 @@ public final class Participant {
     boolean requested =
         RequestedExit.hasBegun() || (JvmExit.hasBegun() ? JvmExit.isBySignal() : undeployed);
     stopping = true;
-    // If no rollout has selected this instance, no JVM exit counts as a failure. The leader only
-    // needs to know that it must not select the instance any more.
+    // A requested stop is orderly. So is any JVM exit while no rollout has selected this instance:
+    // there is no rollout to fail, and the leader only needs to know that it must not select the
+    // instance any more.
     orderly = requested || (trials.isEmpty() && JvmExit.hasBegun());
     for (Trial trial : trials.values()) {
       orderly &= trial.stop(requested);

@@ -12,7 +12,7 @@ import java.util.concurrent.Callable;
  * @param call runs the check; may block and throw
  */
 public record ReadinessCheck(String kind, String title, String note, Callable<Response> call) {
-  /** Creates a check without a note. */
+  /** Creates a check that appends no extra text to its failure message. */
   public ReadinessCheck(String kind, String title, Callable<Response> call) {
     this(kind, title, "", call);
   }

@@ -38,8 +38,8 @@ final class ReadinessProbe {
       new WeakReference<>(Thread.currentThread().getContextClassLoader());
 
   /**
-   * The readiness checks, cached by supplier, because the container may replace the supplier that
-   * was attached first.
+   * Caches the list of readiness checks that each supplier has returned. It is a map because a
+   * later {@link #attach} may replace the first supplier.
    */
   private final Map<Supplier<List<ReadinessCheck>>, List<ReadinessCheck>> checks =
       new ConcurrentHashMap<>();
@@ -107,8 +107,9 @@ final class ReadinessProbe {
   }
 
   /**
-   * Returns an already timed-out call for a check whose earlier call still hangs. A late response
-   * to that call would be stale.
+   * If an earlier call of this check is past its deadline and still running, returns a stand-in
+   * call that is never started and times out at once. Otherwise returns empty. The earlier call is
+   * not reused, because its late response would be stale.
    */
   private Optional<Call> hanging(ReadinessCheck check) {
     long now = System.nanoTime();

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Ends the process because a rollout has asked for a restart. Thread-safe. */
 public final class RequestedExit {
   /**
-   * The exit code, EX_TEMPFAIL. It is not 0, so that a supervisor that restarts only on failure
-   * does so too.
+   * The exit code, EX_TEMPFAIL. It is not 0, so that a supervisor that restarts only failed
+   * processes, such as systemd with {@code Restart=on-failure}, restarts this one.
    */
   private static final int CODE = 75;
 

@@ -16,8 +16,9 @@ final class RestartResponder {
   private static final System.Logger LOG = Loggers.named("internal.rollout.RestartResponder");
 
   /**
-   * The only responder in this JVM that may offer the process for a restart. A JVM can have several
-   * responders, each with its own status report, but the leader must count the process only once.
+   * The one responder that answers the leader's restart requests for this JVM. A JVM can have
+   * several responders, each with its own status report, but the leader must count the process only
+   * once.
    */
   private static final AtomicReference<RestartResponder> OWNER = new AtomicReference<>();
 
@@ -33,8 +34,10 @@ final class RestartResponder {
   private long events;
 
   /**
-   * Creates a responder. {@code exit} receives the name of the rollout. No lock is held during
-   * either callback.
+   * Creates a responder to the leader's restart requests. No lock is held during either callback.
+   *
+   * @param onAnswer called after a request that does not end the process, to report the answer
+   * @param exit ends the process; it receives the name of the rollout that has asked for that
    */
   RestartResponder(ReadinessProbe probe, Runnable onAnswer, Consumer<String> exit) {
     this.probe = probe;
@@ -70,8 +73,9 @@ final class RestartResponder {
   }
 
   /**
-   * Invalidates the token that the leader must quote to make this instance exit. Called after the
-   * watch was interrupted, because the next request may be old, or come from a restored store.
+   * Withdraws this instance's consent to a restart, by invalidating the token that the leader's
+   * exit request must carry. Called after the watch for such requests was interrupted, because the
+   * next request may be old, or come from a restored store.
    */
   synchronized void withdraw() {
     events++;

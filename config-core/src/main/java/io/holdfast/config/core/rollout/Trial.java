@@ -46,10 +46,10 @@ final class Trial {
       Set.of(ErrorState.CONNECTION_CLOSED, ErrorState.PERMISSION_DENIED, ErrorState.NOT_SUPPORTED);
 
   /**
-   * The dependencies that all rollouts on this instance share.
+   * The objects that all {@link Trial}s of this instance share.
    *
    * @param drafts reads the changes of a draft by its ID, and blocks
-   * @param onResult called when the result of a trial has changed
+   * @param onResult called when a rollout's result on this instance has changed
    */
   record Context(
       Function<String, Rollouts.Overlay> drafts,
@@ -97,7 +97,7 @@ final class Trial {
   private volatile Check check;
   private volatile Optional<RunResult> result = Optional.empty();
 
-  /** Guarded by this. */
+  /** Whether this instance's part in the rollout has ended. Guarded by this. */
   private boolean ended;
 
   /**
@@ -109,10 +109,14 @@ final class Trial {
   /** Whether the instance has started with the changes, and has not been reported ready yet. */
   private volatile boolean starting;
 
-  /** Why a stop would now count as a failure of the rollout; empty if it would not. */
+  /**
+   * Why the instance is not known to be healthy with the rollout's change, such as a failing health
+   * check. While it is present, even a requested shutdown counts as a failure of the rollout.
+   */
   private volatile Optional<String> doubt = Optional.empty();
 
-  // Used only by the trial's thread, and before that starts, by the application's starting thread.
+  // The following fields need no lock. Only this object's own thread uses them and, before that
+  // thread runs, the thread that starts the application.
   private boolean atStart;
   private Optional<Applied> applied = Optional.empty();
   private Optional<OverlayGate.Hold> hold = Optional.empty();
@@ -192,8 +196,8 @@ final class Trial {
   }
 
   /**
-   * Runs the health checks again soon if the leader has asked for that by changing the check number
-   * in the assignment.
+   * Runs the health checks again soon if the leader has asked for that. The leader asks by changing
+   * a counter in {@code latest}, the record by which the rollout selects this instance.
    */
   void ask(Assignment latest) {
     if (check.number != latest.check()) {
@@ -259,8 +263,8 @@ final class Trial {
       if (applied.isEmpty()) {
         hold.ifPresent(OverlayGate.Hold::release);
       }
-      // Keep the current values until the leader ends this instance's part in the rollout, which
-      // interrupts the wait.
+      // Wait until the rollout no longer selects this instance, which interrupts this thread. Any
+      // changes that were applied stay in effect until then.
       awaitEnd();
     } catch (InterruptedException assignmentEnded) {
       withdraw();
@@ -487,9 +491,9 @@ final class Trial {
   }
 
   /**
-   * Returns whether a new rollout result must be reported to the store. If only property states
-   * differ, such as "unread" becoming "applied", it is reported after a pause, because any lookup
-   * by the application can cause that.
+   * Returns whether {@code next} must be reported to the store, given that {@code last} was
+   * reported before. If only the states of properties differ, such as "unread" becoming "applied",
+   * reports are rate-limited, because any lookup by the application can change a state.
    */
   private boolean isNews(RunResult next, RunResult last) {
     long pauseNanos =

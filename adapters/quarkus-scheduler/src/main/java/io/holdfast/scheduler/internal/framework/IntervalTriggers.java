@@ -8,8 +8,9 @@ import java.time.ZonedDateTime;
 import java.util.Optional;
 
 /**
- * Reads and moves the triggers of jobs with {@code every}, for which the scheduler has no API. Such
- * a trigger fires when its interval has passed since the time in its field {@code lastFireTime}.
+ * Reads the interval of a {@code @Scheduled(every = ...)} job, and changes when it fires next. It
+ * uses reflection, because the Quarkus scheduler has no API for that. Such a job's trigger fires
+ * when its interval has passed since the time in its field {@code lastFireTime}.
  */
 public final class IntervalTriggers {
   private IntervalTriggers() {}
