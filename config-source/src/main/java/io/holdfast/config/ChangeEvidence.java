@@ -41,8 +41,9 @@ final class ChangeEvidence implements EvidenceSource {
    * A property affected by a change, with the facts that stay the same until its next change.
    *
    * @param since the sequence number of the change that set its value; 0 for the value at startup
-   * @param optional whether it is reported only if something reads it
-   * @param override the higher-priority source or key that overrides it
+   * @param derived whether it changed only because its expression refers to a changed property
+   * @param optional whether the property is left out of the status report unless something reads it
+   * @param override the higher-priority source or key that overrides the property
    */
   private record Subject(
       String name,
@@ -65,10 +66,11 @@ final class ChangeEvidence implements EvidenceSource {
   }
 
   /**
-   * The cached list of the properties that a rollout affects in one snapshot.
+   * A cache entry: the properties that a rollout affects, as computed for one snapshot.
    *
-   * @param readers the application code that reads them; held weakly, so that the store does not
-   *     keep a stopped application in memory
+   * @param readers describes how the application reads its configuration. Held weakly, so that this
+   *     cache does not keep a stopped application in memory
+   * @param subjects the affected properties
    */
   private record Examined(
       ConfigSnapshot snapshot, WeakReference<Readers> readers, List<Subject> subjects) {}
@@ -91,7 +93,12 @@ final class ChangeEvidence implements EvidenceSource {
     this.reads = reads;
   }
 
-  /** Records a change that is visible to the application. Called before lookups see the change. */
+  /**
+   * Records which properties a configuration change affects, so that their state can be reported
+   * later. Called just before Config lookups return the new values.
+   *
+   * @param ofRollout whether the change comes from a staged rollout
+   */
   void changed(ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
     if (first.isEmpty()) {
       first = Optional.of(former);
@@ -115,8 +122,9 @@ final class ChangeEvidence implements EvidenceSource {
   }
 
   /**
-   * Returns a function from a stored property to its state. Empty during startup and, if CDI is
-   * present, until a container or a watch has identified the application's Config.
+   * Returns a function from the name of a stored property to its state, such as applied or
+   * overridden. Empty during startup. If CDI is on the class path, it is also empty until the CDI
+   * container or a {@code ConfigWatch} has told this library which Config the application uses.
    */
   @Override
   public Optional<Function<String, Evidence>> ofStored() {
@@ -158,15 +166,16 @@ final class ChangeEvidence implements EvidenceSource {
   }
 
   private Subject subjectOf(HoldfastConfigSource source, String name, Recent change) {
-    // Compute the cached facts about this property again if the value that lookups see has changed
-    // since the last call. Lookups see a new value only some time after it arrives from the store,
-    // and much later if the application rejected it at first.
+    // The facts about this property are cached in change.subject. Recompute them if the value that
+    // Config lookups return has changed since the last call. That can happen well after the value
+    // arrived from the store, especially if the application rejected it at first.
     long publishedAt = reads.changedAt(name);
     if (change.subject.isEmpty() || change.publishedAt != publishedAt) {
       ConfigSnapshot present = store.snapshot();
       ConfigSnapshot before = present.with(present.revision(), Map.of(name, change.former));
-      // Treat the value as unchanged only if it also equals the one at startup. Otherwise writing
-      // the same value twice would hide the change made by the first write.
+      // The property counts as unchanged only if its effective value equals both the previous value
+      // and the value at startup. If only the previous value were compared, the writes A -> B -> B
+      // would look like no change, although the application started with A.
       boolean same = !differs(source, name, before) && !differs(source, name, first.orElse(before));
       change.subject = Optional.of(subject(source, name, same, before, present));
       change.publishedAt = publishedAt;
@@ -199,8 +208,9 @@ final class ChangeEvidence implements EvidenceSource {
   }
 
   /**
-   * Returns the source of the application's Config. A runtime may build several Configs; the one
-   * that a container or a watch uses is preferred.
+   * Returns the Holdfast config source in the Config that the application uses. A runtime may build
+   * several Configs, each with its own source for this store. The one that the CDI container or a
+   * {@code ConfigWatch} uses is preferred.
    */
   private Optional<HoldfastConfigSource> source() {
     return store.readers().max(Comparator.comparing(HoldfastConfigSource::hasReaders));
@@ -254,8 +264,9 @@ final class ChangeEvidence implements EvidenceSource {
   }
 
   /**
-   * Checks whether a property changes indirectly, because its {@code ${...}} expression refers to a
-   * changed property. Returns empty if its expanded value stays the same.
+   * Describes a property that a rollout changes indirectly, because its {@code ${...}} expression
+   * refers to one of the {@code changed} properties. Returns empty if it refers to none of them, or
+   * if its expanded value stays the same.
    */
   private Optional<Subject> derived(
       HoldfastConfigSource source, String name, Set<String> changed, ConfigSnapshot present) {
@@ -270,9 +281,9 @@ final class ChangeEvidence implements EvidenceSource {
     if (since.isEmpty() || lookup.result().equals(text(source, name, present.stored()))) {
       return Optional.empty();
     }
-    // If a higher-priority source defines this property, lookups of it never reach the Holdfast
-    // source, which therefore cannot record them. Mark it as optional, so that it is not wrongly
-    // reported as unread.
+    // Lookups of a property that a higher-priority source defines never reach the Holdfast source,
+    // so they are not recorded, and the property would wrongly be reported as unread. This flag
+    // prevents that: the property is then reported only if something is known to read it.
     boolean hidden = override(source, name).isPresent();
     return Optional.of(new Subject(name, since.getAsLong(), true, false, hidden, Optional.empty()));
   }
@@ -298,8 +309,9 @@ final class ChangeEvidence implements EvidenceSource {
     if (source.isMaskedSinceStart(name)) {
       return Optional.empty();
     }
-    // Name the overriding source with the lowest ordinal. One with a higher ordinal may only be a
-    // copy that the runtime has made of that source's value.
+    // If several sources override the store's value, report the one with the lowest ordinal (the
+    // last in this list). A source with a higher ordinal may only hold a copy that the runtime has
+    // made of that value.
     Optional<String> weakest = source.strongerSourcesOf(name).stream().reduce((one, next) -> next);
     return RawValues.find(source.readers().config(), name)
         .filter(value -> value.getSourceName() != null)
@@ -354,7 +366,10 @@ final class ChangeEvidence implements EvidenceSource {
     return facts;
   }
 
-  /** Returns whether the effective value of a property would differ with the other snapshot. */
+  /**
+   * Returns whether a property has a different effective value with the stored values in
+   * {@code other} than with the store's current values.
+   */
   private boolean differs(HoldfastConfigSource source, String name, ConfigSnapshot other) {
     return !text(source, name, other).equals(text(source, name, store.snapshot()));
   }

@@ -9,8 +9,9 @@ import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * SmallRye Config reads a list or map in two steps: it lists the names, and looks up each. If a
- * change is published in between, this class gives the lookups the snapshot of the listing.
+ * Makes a list or map be read from a single snapshot of the store. SmallRye Config reads one in two
+ * steps: it lists the property names, and then looks up each name. If the configuration changes
+ * between the steps, this class serves the lookups from the snapshot whose names were listed.
  * Thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // Snapshots are compared by identity: a rollout's changes
@@ -47,7 +48,10 @@ final class CollectionReads {
   // its own state.
   private final ThreadLocal<WeakReference<Listing>> own = new ThreadLocal<>();
 
-  /** Notes that this thread lists the names of a snapshot. */
+  /**
+   * Remembers which snapshot this thread has just taken the property names from, so that it can
+   * look up the entries of a list or map in the same snapshot.
+   */
   void listed(ConfigSnapshot snapshot) {
     Listing listing = ofThread();
     if (listing == null) {
@@ -64,8 +68,9 @@ final class CollectionReads {
   }
 
   /**
-   * Returns the snapshot for a lookup. While this thread reads a list or map, that is the one whose
-   * names it has just listed; otherwise it is {@code current}.
+   * Returns the snapshot in which to look up a property. Normally that is {@code current}. While
+   * SmallRye Config is reading a list or map on this thread, it is the snapshot from which the
+   * thread took the property names, so that the names and the values match.
    */
   ConfigSnapshot snapshotFor(String name, ConfigSnapshot current) {
     Listing listing = ofThread();
@@ -75,9 +80,9 @@ final class CollectionReads {
     }
     return switch (SmallRyeCalls.current()) {
       case MAP -> listed;
-      // Use the snapshot from the listing of names only for list elements such as hosts[0]. Some
-      // SmallRye releases look up the plain name "hosts" before they list the names. At that point,
-      // the remembered snapshot is still that of an earlier read.
+      // Only a list element such as hosts[0] is read from the snapshot whose property names this
+      // thread listed last. The plain name "hosts" is not: some SmallRye releases look it up before
+      // they list the names, when "listed" is still left over from an earlier read.
       case LIST -> name.endsWith("]") ? listed : current;
       case SINGLE_VALUE -> {
         listing.snapshot = null;

@@ -60,8 +60,10 @@ public final class ConfigWatch implements AutoCloseable {
         }
 
         /**
-         * Returns whether the observer has been notified of all changes. The order of the checks
-         * matters: {@code teller} hands a change to {@code follower} before it becomes idle.
+         * Returns whether the application's observer has been notified of all changes. A change
+         * passes first through {@code teller} and then through {@code follower}, so they are
+         * checked in that order. Otherwise, a change that moves on between the two checks would be
+         * missed.
          */
         @Override
         public boolean hasTold() {
@@ -89,7 +91,10 @@ public final class ConfigWatch implements AutoCloseable {
     return watch;
   }
 
-  /** Starts recording changes in the stores of a Config, for an observer that is set later. */
+  /**
+   * Opens a watch on a Config without an observer. Configuration changes are recorded from now on,
+   * and delivered once an observer is set with {@link #tell}.
+   */
   public static ConfigWatch forLater(Config config) {
     return new ConfigWatch(config);
   }
@@ -150,8 +155,9 @@ public final class ConfigWatch implements AutoCloseable {
   }
 
   /**
-   * Marks the application as started for rollouts, even if CDI is on the class path but no
-   * container starts.
+   * Marks the application as started, so that staged rollouts may select this instance. A CDI
+   * container would normally do that, but a program may have CDI on its class path and never start
+   * a container.
    */
   private void joinRollouts() {
     sources.forEach(source -> source.store().rollouts().startedWithoutContainer());

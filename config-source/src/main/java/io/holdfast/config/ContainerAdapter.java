@@ -27,9 +27,9 @@ final class ContainerAdapter implements Adapter {
   private final LogLevels logLevels;
 
   /**
-   * Whether the Config's cache of property names was last filled for a change that was being
-   * validated and has not been published. If so, the cache must be refilled for the next change,
-   * even if that change adds or removes no name.
+   * Whether the Config's cache of property names holds the names of a change that was validated but
+   * never took effect. If so, the cache is wrong, and must be refilled for the next change, even if
+   * that change adds or removes no property.
    */
   private boolean listedCandidate;
 

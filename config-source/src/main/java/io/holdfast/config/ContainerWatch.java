@@ -122,9 +122,9 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
 
   @Override
   public void close(boolean withStores) {
-    // withStores normally means that a server undeploys the application. It is also true on
-    // Quarkus, whose class loader looks like an application server's, but there it is an ordinary
-    // shutdown.
+    // Decide whether an application server is undeploying the application. The withStores parameter
+    // normally means that. On Quarkus it is true for an ordinary shutdown too, because Quarkus's
+    // class loader looks like an application server's.
     boolean undeployed = withStores && !RuntimeKind.isQuarkus();
     sources.forEach(source -> source.removeListener(this));
 

@@ -110,8 +110,9 @@ final class DeferredSources implements ConfigSource {
   }
 
   /**
-   * Returns the lowest ordinal once the Config is built. SmallRye then sorts its sources again, so
-   * successful lookups no longer reach this empty source.
+   * Returns Holdfast's default ordinal while the Config is being built, and the lowest possible one
+   * afterwards, when this source is empty. SmallRye then sorts its sources again, so lookups that
+   * another source can answer no longer reach this one.
    */
   @Override
   public int getOrdinal() {

@@ -26,8 +26,9 @@ final class FollowerAdapter extends ChangeApplier implements Adapter {
   private final Predicate<Change> takeOver;
 
   /**
-   * The properties that have changed since the function given to {@link ConfigWatch#follow} last
-   * accepted all values, each with the reason to report.
+   * The properties to report as rejected, each with the reason. The application's function given to
+   * {@link ConfigWatch#follow} does not say which value it refuses, so these are all properties
+   * that have changed since it last accepted a change.
    */
   private final Map<String, String> refused = new HashMap<>();
 

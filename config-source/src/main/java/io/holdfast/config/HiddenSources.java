@@ -7,8 +7,9 @@ import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
- * Warns if the store overrides a custom config source whose ordinal is above the default but below
- * the store's, because that source was probably meant to win.
+ * Warns if stored values override those of an application's custom config source that was probably
+ * meant to win. That is assumed if the source's ordinal was raised above MicroProfile's default of
+ * 100, but is still below that of the Holdfast source.
  */
 final class HiddenSources {
   private static final System.Logger LOG = System.getLogger(HiddenSources.class.getName());

@@ -58,10 +58,11 @@ final class LogLevels {
   private boolean started;
 
   /**
-   * Brings the levels up to date.
+   * Sets the loggers' levels from the Config's log level properties, such as
+   * {@code holdfast.log.level}.
    *
    * @param changed the properties that have changed since the last call
-   * @return the properties that cannot be applied, each with the reason
+   * @return the log level properties that cannot be applied, each with the reason
    */
   synchronized Map<String, String> apply(Config config, Set<String> changed) {
     inputs =
@@ -89,7 +90,10 @@ final class LogLevels {
     return problems.containsKey(name);
   }
 
-  /** Updates the log levels, and returns the properties that were applied again. */
+  /**
+   * Applies each log level property that has changed or could not be applied before, and returns
+   * their names.
+   */
   private List<String> update(Config config, Set<String> changed) {
     if (!started) {
       started = true;
@@ -112,7 +116,8 @@ final class LogLevels {
     }
     for (String name : stale) {
       report(name, set(config, name, settings.get(name)));
-      // If another property with higher precedence sets the same logger, apply that one again.
+      // Two properties can set the same logger, such as holdfast.log.level and quarkus.log.level.
+      // If the other one has precedence, apply it again, because its level was just overwritten.
       strongestFor(settings.get(name).logger())
           .filter(other -> !other.equals(name))
           .ifPresent(other -> report(other, set(config, other, settings.get(other))));
@@ -136,8 +141,9 @@ final class LogLevels {
   }
 
   /**
-   * Returns the property that decides a logger's level. The first by name wins: {@code holdfast}
-   * before {@code quarkus}, and a quoted category before an unquoted one.
+   * Returns the name of the property that decides a logger's level; empty if none sets it. If
+   * several do, the alphabetically first name wins. So {@code holdfast.log.*} wins over
+   * {@code quarkus.log.*}, and {@code category."a.b".level} over {@code category.a.b.level}.
    */
   private Optional<String> strongestFor(Logger logger) {
     return settings.entrySet().stream()

@@ -30,7 +30,10 @@ final class MicroProfileStore extends LiveStore {
    */
   private static final Duration REST_OF_DEPLOYMENT = Duration.ofSeconds(5);
 
-  /** Held weakly, so that the connection's threads do not keep a stopped application in memory. */
+  /**
+   * The config sources that serve this store's values. They are held weakly, so that the
+   * connection's threads do not keep a stopped application in memory.
+   */
   private final List<WeakReference<HoldfastConfigSource>> readers = new CopyOnWriteArrayList<>();
 
   final ListedProperties listed;
@@ -68,8 +71,9 @@ final class MicroProfileStore extends LiveStore {
   }
 
   /**
-   * Runs {@code registration}, which adds a change listener, and returns the values from just
-   * before the first change that the listener gets.
+   * Adds a change listener by running {@code registration}, and returns the values that lookups see
+   * at that moment. Both happen under one lock, so the first change that the listener gets starts
+   * from the returned values.
    */
   synchronized ConfigSnapshot watchFrom(Runnable registration) {
     registration.run();
@@ -113,8 +117,9 @@ final class MicroProfileStore extends LiveStore {
   }
 
   /**
-   * Called when the container has run its startup observers. Outside Quarkus, the start counts as
-   * successful only after a delay, because nothing signals the end of the deployment.
+   * Marks the end of the application's startup; called when the CDI container has run its startup
+   * observers. An application server may still fail the deployment after that, and does not signal
+   * its end. So outside Quarkus, the start is recorded as successful only after a delay.
    */
   void startupEnded() {
     reads.started();
@@ -145,8 +150,8 @@ final class MicroProfileStore extends LiveStore {
       ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
     evidence.changed(former, next, names, ofRollout);
     if (published != null && readers().noneMatch(HoldfastConfigSource::hasContainer)) {
-      // The container has stopped but its Config is still in use, so lookups read the store
-      // directly again.
+      // The CDI container, which validated each change before lookups saw it, has stopped, but its
+      // Config is still in use. From now on, let lookups see the store's values directly.
       publish(former);
       published = null;
     }

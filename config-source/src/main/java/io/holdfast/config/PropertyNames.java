@@ -40,7 +40,10 @@ final class PropertyNames {
         smallRye ? SmallRyeNames.of(config, this::ofThread, this::invalidate) : Optional.empty();
   }
 
-  /** Returns the property names of a Config; empty if it has no store. */
+  /**
+   * Returns the {@code PropertyNames} object for a Config; empty if the Config has no Holdfast
+   * config source.
+   */
   static Optional<PropertyNames> of(Config config) {
     return HoldfastConfigSource.among(config).stream()
         .findFirst()
@@ -48,8 +51,9 @@ final class PropertyNames {
   }
 
   /**
-   * Makes the Config get its property names from this object instead of its own cache. If that is
-   * not possible, refills the Config's own cache, but only if a change has added or removed names.
+   * Makes the Config get its property names from this object instead of from SmallRye's cache of
+   * names. If that cache cannot be replaced, it is refilled instead, but only if a configuration
+   * change has already added or removed properties.
    */
   void start() {
     if (!install() && sources.stream().anyMatch(HoldfastConfigSource::hasChangedNames)) {

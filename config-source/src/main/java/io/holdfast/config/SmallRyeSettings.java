@@ -127,7 +127,8 @@ final class SmallRyeSettings implements SettingSources {
 
   @Override
   public List<ConfigSource> files() {
-    // In Open Liberty's SmallRye release, the context does not list its sources.
+    // Outside Quarkus, use the files that this library has loaded itself ("defaults"). In Open
+    // Liberty's SmallRye release, ConfigSourceContext cannot list the config sources.
     List<ConfigSource> all =
         new ArrayList<>(
             defaults.map(OtherSources::files).orElseGet(() -> context.getConfigSources()));

@@ -73,23 +73,25 @@ final class BeanCatalog {
     }
     for (Class<?> type : injected.classes()) {
       boolean interceptor = ArcInstances.isInterceptorOrDecorator(type);
-      // Not every class that the container has inspected is a bean. Add only beans, interceptors
-      // and decorators, unless the container reports the new instances of every class to this
-      // library.
+      // Not every class that the container has inspected is a bean. Where the container reports
+      // every new instance to this library, add the class anyway. Elsewhere, as on Quarkus, add it
+      // only if it is a bean, an interceptor or a decorator.
       if (interceptor || byClass.containsKey(type) || injected.areAllAnnounced()) {
         List<Bean<?>> beans = byClass.getOrDefault(type, List.of());
         add(type, beans, setsBeans, injected.isAnnounced(type));
       }
       for (LiveClass.Fixed annotation : AnnotationProperties.of(type)) {
         addPoints(type, annotation.points());
-        // A property that an annotation refers to is always read once, and the developer cannot
-        // change that. So omit it from the startup warning about values that get no live updates.
+        // A property in an annotation, as in @RolesAllowed("${admin.role}"), is always read once,
+        // and the developer cannot change that. So pass false, which omits it from the startup
+        // warning about values that get no live updates.
         add(annotation, () -> true, false);
       }
       if (interceptor && !injected.areAllAnnounced() && !LiveClass.of(type).members().isEmpty()) {
-        // This interceptor has configuration to update, and its instances are reachable only
-        // through the beans that it wraps. Those beans are unknown, because the build may add
-        // bindings later. So search the instances of all long-lived beans for it.
+        // This interceptor has injected configuration to update, but its instances can be reached
+        // only through the beans that it intercepts. Which beans those are is unknown, because the
+        // build may add interceptor bindings later. So mark all long-lived beans to be searched for
+        // it.
         byClass.values().stream()
             .flatMap(List::stream)
             .filter(bean -> isLongLived(bean) && bean.getTypes().contains(bean.getBeanClass()))
@@ -126,7 +128,10 @@ final class BeanCatalog {
     }
   }
 
-  /** Returns the beans that a producer may create, and that are not recreated after a change. */
+  /**
+   * Returns those of the given beans that the producer method may create, and that keep their
+   * instance after a configuration change, unlike request-scoped and refresh-scoped beans.
+   */
   static List<Bean<?>> lastingProducts(Method producer, List<Bean<?>> beans) {
     return beans.stream()
         .filter(bean -> LiveClass.produces(producer, bean) && !isRecreated(bean))
@@ -220,7 +225,10 @@ final class BeanCatalog {
     return fixedUses;
   }
 
-  /** Returns the instances created since the last call that the container may not have reported. */
+  /**
+   * Returns the instances that have appeared since the last call, among the long-lived beans whose
+   * creation the CDI container does not report to this library. Each is returned only once.
+   */
   List<Object> unannouncedInstances() {
     List<Object> found = new ArrayList<>();
     for (Iterator<Bean<?>> beans = unannounced.iterator(); beans.hasNext(); ) {

@@ -66,14 +66,14 @@ final class BeanEvidence implements Readers {
       }
     }
     facts.possiblyKeptBy(code.possibleReadersOf(name, points));
-    // Whether the property itself has changed, rather than one that it refers to with ${...}. In
-    // that case, all code that still holds the old value has already been recorded as needing a
-    // restart, so any other code that reads it must have the new value.
+    // True if the property's own value has changed, and not just a property that it refers to with
+    // ${...}. For such a change, all code that still holds the old value has already been recorded
+    // as needing a restart. Any other code that reads the property thus has the new value.
     boolean compared = seen.changed() && !seen.derived();
-    // Whether the property counts as used only once a lookup of it was observed. An injection point
-    // alone does not always prove a use: a @Dependent bean, for example, may never have been
-    // created. A config mapping normally needs no observed lookup, because it is injected without
-    // one.
+    // True if the property may be reported as used only after a lookup of it was seen at run time.
+    // An injection point alone does not always prove a use: a @Dependent bean, for example, may
+    // never have been created. Config mappings are normally exempt, because injecting one makes no
+    // lookup that could be seen.
     boolean needsLookup =
         points.stream().anyMatch(code::isTriedByCreation)
             || (!readers.isEmpty()

@@ -111,7 +111,8 @@ final class BeanModel {
       return false;
     }
     List<String> annotations =
-        // Interfaces only: Quarkus 3.15 fails when asked for the annotations of Object.
+        // Read annotations only from interfaces. A config mapping is always an interface, and
+        // Quarkus 3.15 fails when asked for the annotations of java.lang.Object.
         ifComplete(
                 () ->
                     Stream.of(type.asClass().declaration())
@@ -202,20 +203,23 @@ final class BeanModel {
     try {
       return annotation.declaration() != null;
     } catch (IllegalStateException classIsAbsent) {
-      // Quarkus' model cannot even return the name of an annotation whose class is absent.
+      // The annotation's class is not on the class path. Skip the annotation: Quarkus's CDI
+      // language model cannot even return its name.
       return false;
     }
   }
 
   /**
-   * Runs a query on the model. Returns an empty result if it depends on an absent class, such as
-   * one of an optional library.
+   * Runs a query on the CDI language model, such as for the annotations of a class. Returns an
+   * empty collection if the query needs a class that is not on the class path, such as one of an
+   * optional library.
    */
   static <T> Collection<T> ifComplete(Supplier<? extends Collection<T>> question) {
     try {
       return question.get();
     } catch (NullPointerException classIsAbsent) {
-      // Quarkus' model reports an absent class with a NullPointerException.
+      // Quarkus's CDI language model throws a NullPointerException if a class is not on the class
+      // path.
       return List.of();
     }
   }

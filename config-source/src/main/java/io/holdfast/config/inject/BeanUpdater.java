@@ -58,9 +58,10 @@ final class BeanUpdater implements Follower {
   private final Map<Contextual<?>, StoreView> unreplaced = new HashMap<>();
 
   /**
-   * Creates the updater for the beans of a container.
+   * Creates the updater for the beans of a CDI container.
    *
-   * @param registration registers an instance that the container did not report
+   * @param registration registers a bean instance for live updates. It is called for instances
+   *     whose creation the container did not report to this library
    */
   BeanUpdater(
       BeanContainer container,
@@ -90,8 +91,9 @@ final class BeanUpdater implements Follower {
     catalog.warnOfFixed(restart.listed);
     ignored.start(view);
     if (view.isOverlaid()) {
-      // The instance starts with a rollout's values. Read the injected values now to learn which
-      // properties they depend on, because no change event will do that.
+      // A staged rollout's changes are already in effect at startup. Which properties each injected
+      // value depends on is normally found at the first configuration change. The rollout causes no
+      // such change here, so find that out now by reading the values.
       values.readPending();
     }
     return outcome();

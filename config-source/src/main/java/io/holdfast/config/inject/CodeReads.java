@@ -41,7 +41,9 @@ final class CodeReads extends CodeWalk {
       if (members.isEmpty() || !name.startsWith(prefix)) {
         return true;
       }
-      // Compare without separators and quotes, so that any naming strategy matches.
+      // Compare the property name with the accessors' names, ignoring case, hyphens, underscores
+      // and quotes. So maxSize() matches max-size and max_size, whatever the mapping's naming
+      // strategy.
       String rest = name.substring(prefix.length()).replaceAll("[-_\"]", "") + ".";
       String path = String.join(".", members).replaceAll("[-_\"]", "");
       return rest.regionMatches(true, 0, path, 0, path.length())
@@ -59,8 +61,9 @@ final class CodeReads extends CodeWalk {
   final Set<String> prefixes = new HashSet<>();
 
   /**
-   * The values of the {@code Live} or {@code Provider} fields that the code uses other than by
-   * calling {@code get()}, such as to register a listener.
+   * The injected {@code Live} or {@code Provider} fields that the analyzed code uses other than by
+   * calling {@code get()}, for example to register a listener. Each is represented by the
+   * configuration that it provides.
    */
   final Set<ValuePoint> followed = new HashSet<>();
 
@@ -70,10 +73,17 @@ final class CodeReads extends CodeWalk {
    */
   final Set<ValuePoint> fromHolders = new HashSet<>();
 
-  /** The parameters of all setters that assign a field that the code reads. */
+  /**
+   * The configuration values that reach the analyzed code through setters: each is a parameter of a
+   * setter that assigns a field that the code reads.
+   */
   final Set<ValuePoint> fromSetters = new HashSet<>();
 
-  /** Analyzes the code that is reachable from these calls on an instance of the bean. */
+  /**
+   * Finds the configuration that some methods of a bean read, including the methods that they call.
+   *
+   * @param calls the calls on an instance of the bean from which the analysis starts
+   */
   CodeReads(Classes classes, Class<?> bean, Collection<Step> calls) {
     super(classes, bean);
     follow(calls);
@@ -128,10 +138,10 @@ final class CodeReads extends CodeWalk {
   }
 
   /**
-   * Records the configuration values that a setter takes, if it assigns {@code field}, which the
-   * analyzed code reads. If the setter calls no method, it only stores the values, so they count as
-   * read by the analyzed code. A setter that calls a method is assumed to put new values into
-   * effect itself.
+   * Handles a field that the analyzed code reads, and that a setter may fill with configuration.
+   * Does nothing unless {@code setter} assigns {@code field}. If the setter calls no method, it
+   * only stores its arguments, so they count as read by the analyzed code. A setter that calls a
+   * method is assumed to put new values into effect itself.
    */
   private void readSetter(Method setter, Field field) {
     Class<?> owner = setter.getDeclaringClass();
@@ -145,8 +155,11 @@ final class CodeReads extends CodeWalk {
   }
 
   /**
-   * Records a read of an injected value, narrowed to a member by the accessor calls that follow, as
-   * in {@code db.pool().size()}. Returns the number of those calls.
+   * Records that the analyzed code reads an injected value. If accessor calls on a config mapping
+   * follow, as in {@code db.pool().size()}, only that member of the mapping counts as read.
+   *
+   * @param rest the bytecode steps that follow the read
+   * @return how many of those steps are such accessor calls
    */
   private int readValue(ValuePoint point, List<Step> rest) {
     List<String> members = new ArrayList<>();
@@ -181,8 +194,9 @@ final class CodeReads extends CodeWalk {
           .findFirst()
           .map(field -> new Accessor(Optional.of(nameOf(field)), Optional.empty()));
     }
-    // Map only abstract methods to a single property. A method with a body may read any property of
-    // the mapping, and the property name of a getX() or isX() method is unknown.
+    // Find the config mapping's method that this step calls, if it stands for one known property.
+    // That excludes a method with a body, which may read any property of the mapping. It also
+    // excludes getX() and isX(), whose property name is not known here.
     return Stream.of(type.getMethods())
         .filter(method -> step.isCall() && method.getName().equals(step.name()))
         .filter(method -> Modifier.isAbstract(method.getModifiers()))

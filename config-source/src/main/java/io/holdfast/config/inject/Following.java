@@ -37,8 +37,8 @@ import org.eclipse.microprofile.config.ConfigProvider;
  */
 public class Following implements ApplicationStatus {
   /**
-   * The delay before a replaced instance is destroyed, because threads outside a request may still
-   * use it.
+   * How long the old instance of a {@code RefreshScoped} bean is kept after a configuration change
+   * has replaced it. Threads outside a request may still be using it.
    */
   private static final Duration DESTROYED_AFTER = Duration.ofSeconds(30);
 
@@ -125,10 +125,11 @@ public class Following implements ApplicationStatus {
   }
 
   /**
-   * Starts live updates once the application is up.
+   * Starts live updates of the beans once the application is up.
    *
    * @param requests a CDI proxy that holds the refresh-scoped instances used by the current request
-   * @param controllers activate a request context for the code that this library calls
+   * @param controllers used to activate a CDI request context while this library calls application
+   *     code, such as an observer
    */
   void start(
       BeanContainer container,

@@ -54,8 +54,9 @@ final class HiddenValues {
   }
 
   /**
-   * Adds the properties that a change has made secret, so that change events omit their values.
-   * Call it after the change's values have been read.
+   * Updates the set of properties whose values are omitted from change events. It adds the changed
+   * properties that the application declares as secret, and those that a secret now refers to with
+   * an expression. Call it after the new values have been read for injection.
    */
   void update(Set<String> changed) {
     for (String name : changed) {

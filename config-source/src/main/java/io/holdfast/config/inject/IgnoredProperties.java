@@ -116,16 +116,16 @@ final class IgnoredProperties {
   }
 
   /**
-   * Returns whether Quarkus recorded the property at build time. It serves such values from a
-   * source with the highest ordinal.
+   * Returns whether Quarkus has stored a value for this property in the application at build time.
+   * Quarkus serves such values from a config source with the ordinal {@code Integer.MAX_VALUE}.
    */
   private boolean isRecorded(String name) {
     return valuesOf(name, source -> source.getOrdinal() == Integer.MAX_VALUE).findAny().isPresent();
   }
 
   /**
-   * Returns whether the stored value equals the property's value in another source with at least
-   * this ordinal.
+   * Returns whether the store only repeats a value that the property also has in a config source
+   * other than Holdfast's. Only sources with at least the given ordinal are compared.
    */
   private boolean isRepeated(String name, int ordinal) {
     List<String> stored = valuesOf(name, FollowedStores.Source.class::isInstance).toList();
@@ -168,17 +168,19 @@ final class IgnoredProperties {
         || !isValidated(values.reader().config())) {
       return false;
     }
-    // Report the property only if its lookup reaches the store and returns a non-empty value. The
-    // lookup does not reach the store if a higher-priority source overrides the property. An empty
-    // value is valid, because it clears a list.
+    // Report the property as unknown only if its effective value comes from the store and is not
+    // empty. If a higher-priority source overrides it, the lookup never reaches the store, and the
+    // name is missing from lookup.names(). An empty value is valid, because it clears a list.
     PropertyLookups<Optional<String>> lookup =
         PropertyLookups.during(() -> values.reader().text(name));
     return lookup.names().contains(name) && !lookup.result().orElse("").isEmpty();
   }
 
   /**
-   * Returns whether SmallRye rejects unknown properties. A default for that setting is ignored,
-   * because SmallRye adds one whenever it registers a class of properties.
+   * Returns whether SmallRye Config rejects unknown properties under a config mapping's prefix. It
+   * does unless {@code smallrye.config.mapping.validate-unknown} is false. A default value of false
+   * does not count, because SmallRye adds one whenever it registers a {@code @ConfigProperties}
+   * class.
    */
   static boolean isValidated(Config config) {
     ConfigValue setting = config.getConfigValue(VALIDATE_UNKNOWN);

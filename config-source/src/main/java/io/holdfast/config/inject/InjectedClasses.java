@@ -26,8 +26,11 @@ public class InjectedClasses {
   private final Collection<Bean<?>> ofModules;
 
   /**
-   * Creates the list of classes for a container that notifies this library of every new bean
-   * instance, so that no interceptor is needed.
+   * Creates the list of classes for a CDI container that notifies this library of every new bean
+   * instance, so that no interceptor is needed to learn of them.
+   *
+   * @param classes the classes that are injected with configuration
+   * @param ofModules the beans of the application's modules, such as the WARs in an EAR
    */
   InjectedClasses(Collection<Class<?>> classes, Collection<Bean<?>> ofModules) {
     this.ofModules = ofModules;
@@ -35,7 +38,13 @@ public class InjectedClasses {
     this.announced = Optional.empty();
   }
 
-  /** Creates the list for a container that was generated at build time. */
+  /**
+   * Creates the list of classes for a CDI container that is generated at build time, as on Quarkus.
+   *
+   * @param names the names of the classes that are injected with configuration
+   * @param announced the names of the classes whose new instances are reported to this library
+   * @param loader loads those classes
+   */
   InjectedClasses(List<String> names, Set<String> announced, ClassLoader loader) {
     this.ofModules = List.of();
     this.classes = () -> names.stream().flatMap(name -> find(name, loader).stream()).toList();

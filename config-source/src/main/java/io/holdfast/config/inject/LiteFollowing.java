@@ -73,7 +73,9 @@ public class LiteFollowing implements BuildCompatibleExtension {
   }
 
   /**
-   * First pass: finds which beans the interceptors and decorators that use configuration apply to.
+   * Records the interceptors and decorators that are injected with configuration. For those that
+   * need live updates, it also records the interceptor bindings or decorated interfaces, from which
+   * {@link #bind} later finds the beans that they wrap.
    */
   @Priority(1)
   @Enhancement(types = Object.class, withSubtypes = true)
@@ -97,7 +99,11 @@ public class LiteFollowing implements BuildCompatibleExtension {
     }
   }
 
-  /** Second pass: binds {@link FollowInterceptor} to the beans that need it. */
+  /**
+   * Binds {@link FollowInterceptor}, which registers new instances for live updates, to a bean
+   * class. That is needed if the class, or one of its interceptors or decorators, has configuration
+   * to update. Runs after {@link #findWrappers} has seen all classes.
+   */
   @Priority(2)
   @Enhancement(types = Object.class, withSubtypes = true)
   public void bind(ClassConfig config) {
@@ -159,7 +165,8 @@ public class LiteFollowing implements BuildCompatibleExtension {
   }
 
   /**
-   * Records every bean that uses configuration, including classes that the enhancement passes miss.
+   * Records the class of every bean that uses configuration. This also covers classes that this
+   * extension's {@code @Enhancement} methods have missed.
    */
   @Registration(types = Object.class)
   public void register(BeanInfo bean) {

@@ -80,18 +80,20 @@ final class LiveBeans {
   private final AtomicLong changes = new AtomicLong();
 
   /**
-   * Records that a setter has thrown an exception for new values, which are therefore rejected. The
-   * instances whose setter threw do not get the previous values back until the store no longer has
-   * the rejected ones. The reason is that a bean may have kept the new values to retry them, as
-   * with a password that is not active yet.
+   * Records that a setter has thrown an exception for new configuration values, which are therefore
+   * rejected. Other instances then get their previous values back at once. An instance whose setter
+   * threw gets them only when the rejected values are gone from the store. That is because it may
+   * have kept the new values to retry them, as with a password that is not active yet.
    *
    * @param names the rejected properties
-   * @param beans the instances whose setter has thrown; they are skipped when the other instances
-   *     get their previous values back
+   * @param beans the instances whose setter has thrown
    */
   private record Refusal(Set<String> names, Set<Object> beans) {}
 
-  /** The setters that have thrown, by class and member. Used only by the thread that commits. */
+  /**
+   * The setters that have thrown an exception for new values. Each key is a list of the bean class
+   * and the setter. Used only by the thread that injects changes into the beans.
+   */
   private final Map<List<Object>, Refusal> refusals = new HashMap<>();
 
   LiveBeans(LiveValues values, ModuleContexts contexts) {
@@ -161,7 +163,8 @@ final class LiveBeans {
         before.forEach(
             (field, former) -> {
               Object present = field.get(bean);
-              // Ignore differences caused by a change that is being applied, which sets fields too.
+              // A field whose value differs was overwritten by the bean itself, unless this library
+              // has set it in the meantime to apply a configuration change.
               if (!Objects.equals(former, present)
                   && !values.isRenewedTo(field.point(), present)
                   && seen == changes.get()) {
@@ -207,7 +210,8 @@ final class LiveBeans {
     Set<Reference<?>> siblings =
         holders.computeIfAbsent(point, key -> ConcurrentHashMap.newKeySet());
     siblings.add(new Instance(holder, siblings, gone));
-    // A change may have arrived before the holder was registered.
+    // A configuration change that arrived before the holder was registered has not updated it. So
+    // read the value again until no change has happened in between.
     while (seen != changes.get()) {
       seen = changes.get();
       holder.catchUp(values.present(point, owner));
@@ -234,8 +238,8 @@ final class LiveBeans {
   }
 
   /**
-   * Schedules the notification of the listeners on a value's holders, once the change can no longer
-   * be undone.
+   * Schedules a notification for the listeners of every {@code Live} that was injected with this
+   * value. Called once the configuration change can no longer be undone.
    */
   void announce(ValuePoint point, PendingNotifications notices) {
     for (Object holder : present(holders.getOrDefault(point, Set.of()))) {
@@ -246,7 +250,10 @@ final class LiveBeans {
   /**
    * Injects the changed values into every bean and {@code Live} holder that uses them.
    *
-   * @param inputs returns the properties that a value is built from, before and after the change
+   * @param renewed the injection points that have a new value
+   * @param inputs returns the names of the properties that an injection point depends on, both
+   *     before and after the change
+   * @param failures collects the exceptions from setting the fields and calling the setters
    */
   void refresh(
       Set<ValuePoint> renewed,
@@ -313,8 +320,9 @@ final class LiveBeans {
   }
 
   /**
-   * Injects the current values into one member of each bean, and returns the failures by bean. One
-   * bean's failure does not affect the others.
+   * Sets one field, or calls one setter, with the current configuration values on each of the
+   * beans. Returns the exception for each bean on which that failed; one failure does not affect
+   * the other beans.
    */
   private IdentityHashMap<Object, Throwable> put(
       Class<?> type, LiveMember member, List<?> beans, Executor context) {

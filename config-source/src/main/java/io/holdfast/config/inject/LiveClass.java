@@ -41,9 +41,9 @@ import java.util.stream.Stream;
  *
  * @param members the fields and setters that can receive new values
  * @param fixed the values that are fixed when the bean is created: final fields, and parameters of
- *     constructors and of methods that also take other arguments
- * @param producers the parameters of methods that may be producers
- * @param atStartup the parameters of startup observers, which are read once
+ *     constructors and of methods that also take arguments other than configuration
+ * @param producers for each method that may be a CDI producer, its configuration parameters
+ * @param atStartup the configuration parameters of startup observers, which are read once
  */
 record LiveClass(
     List<LiveMember> members,
@@ -137,8 +137,9 @@ record LiveClass(
   }
 
   /**
-   * Returns whether beans of a class are short-lived or replaced, by the nearest scope that it or a
-   * superclass declares.
+   * Returns whether a class is {@code RequestScoped} or {@code RefreshScoped}, so that new
+   * instances pick up configuration changes. If the class declares no scope, that of its nearest
+   * superclass with a scope decides.
    */
   static boolean declaresRecreated(Class<?> beanClass) {
     return Stream.<Class<?>>iterate(beanClass, Objects::nonNull, Class::getSuperclass)
@@ -153,7 +154,10 @@ record LiveClass(
         .isPresent();
   }
 
-  /** Whether this method may be the producer of this bean of the same class. */
+  /**
+   * Returns whether a producer method may be the one that creates the bean, judging by its scope
+   * and return type. The method must be declared by the bean's bean class.
+   */
   static boolean produces(Method method, Bean<?> bean) {
     Class<?> product = MethodType.methodType(method.getReturnType()).wrap().returnType();
     return Stream.of(
@@ -177,9 +181,11 @@ record LiveClass(
   }
 
   /**
-   * Returns the fields and setters that this library updates. A request-scoped or refresh-scoped
-   * bean gets current values from the runtime, except for mappings and {@code @ConfigProperties}
-   * objects, which some runtimes fill only once.
+   * Returns the fields and setters that this library updates after a configuration change. For most
+   * beans, these are all that can receive new values. A request-scoped or refresh-scoped bean is
+   * recreated, and the runtime then injects the current values. Only its config mapping and
+   * {@code @ConfigProperties} fields are returned, because some runtimes build those objects only
+   * once.
    */
   List<LiveMember> membersToSet(Class<?> beanClass) {
     return declaresRecreated(beanClass)
@@ -193,9 +199,10 @@ record LiveClass(
   }
 
   /**
-   * Returns the configuration that a producer method may have read when it was called: its
-   * parameters, and the injected fields of its class. The fields are left out if the class has a
-   * {@code RefreshScoped} producer, because they are then assumed to be meant for that producer.
+   * Returns the configuration values that the result of a CDI producer method may depend on. These
+   * are its parameters and, unless it is static, the injected fields and setters of its class. The
+   * latter are left out if the class has a {@code RefreshScoped} producer, because they are then
+   * assumed to be used only by that one.
    */
   Fixed inputsOf(Method producer) {
     Set<ValuePoint> inputs = new HashSet<>(producers.get(producer).points());
@@ -207,7 +214,10 @@ record LiveClass(
     return new Fixed(producers.get(producer).title(), inputs);
   }
 
-  /** Returns the values that a bean of this class, or of one of its producers, may depend on. */
+  /**
+   * Returns the configuration values that a bean may depend on: those injected into this class, and
+   * the parameters of each of its producer methods that may create the bean.
+   */
   Set<ValuePoint> inputsOf(Bean<?> bean) {
     Set<ValuePoint> inputs = ofInstance();
     producers.forEach(

@@ -49,8 +49,11 @@ class LiveProducer {
   }
 
   /**
-   * Returns the value that a {@code Live} refers to; empty if neither the annotation nor the type
-   * names one.
+   * Returns the property or config mapping that an injected {@code Live<T>} provides. That is the
+   * property that the annotation names, or else {@code T} itself if it is a config mapping or a
+   * {@code @ConfigProperties} class. Empty if neither applies.
+   *
+   * @param type the type argument {@code T}
    */
   static Optional<ValuePoint> valuePoint(LiveConfig asked, Type type) {
     if (asked.name().isEmpty()) {

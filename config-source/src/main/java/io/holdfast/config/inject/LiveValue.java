@@ -48,8 +48,9 @@ final class LiveValue implements Live<Object> {
   }
 
   /**
-   * Replaces the value without changing the revision or notifying listeners. Used while the holder
-   * is being created, and at startup if the runtime has replaced its Config.
+   * Replaces the value of this {@code Live} without changing its revision or notifying listeners.
+   * Used if the configuration changes while this object is being created, and at startup if the
+   * runtime has replaced the Config that the value came from.
    */
   void catchUp(Object value) {
     present = new Present(value, present.revision());

@@ -21,16 +21,20 @@ import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
- * The values that an application is injected with. Each is read once for every change that affects
- * it. Nothing is read before the first change, so that an application starts as it does without
- * this library. Thread-safe; no lock is held while a value is read, which may run application code.
+ * Tracks the configuration values that are injected into an application's beans, and reads each
+ * again, once, when a change affects it. Nothing is read before the first change, so that an
+ * application starts just as it would without this library. Thread-safe. No lock is held while a
+ * value is read, because that may run application code.
  */
 final class LiveValues {
   private final Set<ValuePoint> points = ConcurrentHashMap.newKeySet();
   private final Set<ValuePoint> declared = ConcurrentHashMap.newKeySet();
   private final Set<ValuePoint.Group> groups = ConcurrentHashMap.newKeySet();
 
-  /** The values for which it is not yet known which properties they depend on. */
+  /**
+   * The injection points that have not been read yet, so that it is not known which properties they
+   * depend on.
+   */
   private final Set<ValuePoint> pending = ConcurrentHashMap.newKeySet();
 
   /** The properties that each value depends on. Guarded by its own monitor. */
@@ -50,8 +54,9 @@ final class LiveValues {
   private final Set<ValuePoint> onDemand = ConcurrentHashMap.newKeySet();
 
   /**
-   * The reader of the main Config. Until the application has started, that is whichever Config was
-   * current at the last use.
+   * Reads values from the application's Config. If the modules of an EAR have several, it is the
+   * one whose changes are applied to the beans. Until the application has started, it is whichever
+   * Config was current at the last use.
    */
   private volatile Optional<ValueReader> reader = Optional.empty();
 
@@ -76,8 +81,8 @@ final class LiveValues {
       List<Runnable> publications) {}
 
   /**
-   * Reads values from these Configs from now on. Returns whether another main Config was in use
-   * before, so that values read from it may be outdated.
+   * Reads injected values from these Configs from now on. Returns true if values were read from a
+   * Config other than {@code configs.main()} before, in which case they may be outdated.
    */
   boolean readFrom(ModuleConfigs configs) {
     Config config = configs.main();
@@ -142,8 +147,8 @@ final class LiveValues {
   }
 
   /**
-   * Tracks an injection point only to find out which properties it depends on. Unlike with {@code
-   * add}, it is not registered as a value that the application requires.
+   * Tracks an injection point only to find out which properties it depends on. Unlike
+   * {@link #add(ValuePoint)}, this does not record that the application needs the value.
    */
   void trace(ValuePoint point) {
     if (points.add(point)) {
@@ -176,8 +181,9 @@ final class LiveValues {
   /**
    * Returns the application's injection points and config mappings that depend on a property.
    *
-   * @param removed whether the property was deleted. It is then no longer recorded as an entry of a
-   *     map or a list, so those are matched by their prefix
+   * @param removed whether the property was deleted. An injected map or list no longer reads a
+   *     deleted entry, so it is then matched by name instead: {@code hosts} matches
+   *     {@code hosts[1]}
    */
   Set<ValuePoint> declaredFrom(String name, boolean removed) {
     List<String> names = List.of(name, ListNames.root(name));
@@ -195,7 +201,10 @@ final class LiveValues {
     return found;
   }
 
-  /** Returns whether any value depends on exactly this property. */
+  /**
+   * Returns whether reading any injected value looks up exactly this property name. A match by
+   * prefix does not count.
+   */
   boolean isInput(String name) {
     synchronized (dependents) {
       return dependents.isKnown(name);
@@ -240,8 +249,9 @@ final class LiveValues {
         inputs.addAll(renewal.madeFrom());
         if (point instanceof ValuePoint.Property one
             && one.type().getTypeName().contains("java.util.Map<")) {
-          // Reject all changed entries of the map. Converting it stops at the first invalid entry,
-          // so the later ones were not recorded as its inputs.
+          // An injected map could not be read, so reject all changed properties under its name. The
+          // properties that were looked up are not enough, because conversion stops at the first
+          // invalid entry.
           inputs.addAll(TargetFailures.among(changed, Set.of(one.name())));
         }
         failures.report(point.title(), inputs, renewal.failure().get());
@@ -251,9 +261,10 @@ final class LiveValues {
   }
 
   /**
-   * Returns whether a failure to read an injected value must reject the configuration change. For a
-   * value that is only read on demand, as through a {@code Provider}, that is so only if the change
-   * makes it invalid; deleting it is allowed.
+   * Returns whether a configuration change must be rejected because an injection point cannot be
+   * read with its values. Normally it must. The exception is a value that is only read on demand,
+   * as through a {@code Provider}. It may be deleted, and causes a rejection only if this change is
+   * what makes it invalid.
    */
   private boolean rejects(ValuePoint point, Renewal renewal, StoreView before) {
     return declared.contains(point)
@@ -272,12 +283,13 @@ final class LiveValues {
   }
 
   /**
-   * Makes the runtime inject the validated new values into the beans that it creates from now on.
-   * Config lookups already return them. An injection point that was first seen while the change was
-   * being validated may have got an outdated value, so it is read again, and added to {@code
-   * renewals} if the change affects it.
+   * Makes the runtime inject the new values of a validated change into the beans that it creates
+   * from now on. Called when Config lookups already return those values.
    *
-   * @param inputs receives the properties that each value depends on, before and after the change
+   * @param renewals the newly read value of each affected injection point. Injection points that
+   *     were first seen during the validation are read now, and added if the change affects them
+   * @param inputs is filled with the properties that each of those injection points depends on,
+   *     before and after the change
    */
   void publish(
       Map<ValuePoint, Renewal> renewals, Set<String> changed, Map<ValuePoint, Set<String>> inputs) {
@@ -298,8 +310,8 @@ final class LiveValues {
   }
 
   /**
-   * Makes the newly read values the ones that {@link #present} returns, and returns the injection
-   * points that were read successfully.
+   * Stores the values that were read for a configuration change, so that {@link #present} returns
+   * them from now on. Returns the injection points whose value was read without an error.
    */
   Set<ValuePoint> commit(Map<ValuePoint, Renewal> renewals) {
     Set<ValuePoint> usable = new HashSet<>();
@@ -349,8 +361,9 @@ final class LiveValues {
               }
             });
     Set<String> madeFrom = new HashSet<>(lookups.names());
-    // Also depend on the value's own name or prefix, so that entries added later to its maps and
-    // lists count as changes.
+    // Besides the properties that were looked up, depend on the injection point's own property name
+    // or mapping prefix. A map entry or list element that is added under it later then counts as a
+    // change of this value.
     madeFrom.add(point.root());
     return new Renewal(
         lookups.result().values(), madeFrom, lookups.result().failure(), publications);

@@ -15,12 +15,15 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  * wrapper, a bean that is first used there would be injected from another Config, and get its
  * defaults instead of the stored values.
  *
- * @param application the class loader of the whole application. In an EAR, this loader does not
- *     lead Payara to a web module's own Config
+ * @param application the class loader of the whole application. With it, Payara uses the Config of
+ *     the whole EAR, even for a bean of a web module that has its own Config
  */
 record PayaraTarget<T>(InjectionTarget<T> target, ClassLoader application)
     implements InjectionTarget<T> {
-  /** Whether the runtime injects configuration into the target. */
+  /**
+   * Returns whether a bean needs this wrapper, because it injects a {@code Config}, a
+   * {@code @ConfigProperty} or {@code @ConfigProperties}.
+   */
   static boolean isNeededBy(InjectionTarget<?> target) {
     return target.getInjectionPoints().stream().anyMatch(PayaraTarget::isConfiguration);
   }

@@ -86,8 +86,9 @@ public class PortableFollowing implements Extension {
       process.setInjectionTarget(
           new FollowedTarget<>(process.getInjectionTarget(), following, beanClass));
     }
-    // Record every class that reads configuration or has lifecycle callbacks, so that the
-    // application's schema includes its properties. It need not be a bean or have live fields.
+    // Record every class that is injected with configuration or has lifecycle callbacks, so that
+    // the properties it reads appear in the application's schema. This includes classes that are
+    // not beans, such as servlets, and classes without any field to update.
     if (!type.points().isEmpty()
         || process.getAnnotatedType().getFields().stream()
             .anyMatch(field -> field.isAnnotationPresent(ConfigProperty.class))
@@ -126,10 +127,11 @@ public class PortableFollowing implements Extension {
   }
 
   /**
-   * Makes each observer of {@code ConfigChanged} or {@code ConfigRejected} run in its own module's
-   * context, because one event reaches all modules of an EAR. This must run after WildFly's own
-   * extension has wrapped the observer. In the other order, WildFly's wrapper would call an
-   * overload of {@code notify} that an observer built with {@code configureObserverMethod} ignores.
+   * Wraps each observer of {@code ConfigChanged} or {@code ConfigRejected}, so that it runs in the
+   * context of its own module. That is needed because one event reaches all modules of an EAR.
+   *
+   * <p>WildFly's own extension wraps observers too, and must do so first; hence the priority.
+   * WildFly's wrapper calls an overload of {@code notify} that the wrapper built here would ignore.
    */
   <T> void giveContext(@Observes @Priority(Integer.MAX_VALUE) ProcessObserverMethod<T, ?> process) {
     ObserverMethod<T> observer = process.getObserverMethod();
@@ -168,8 +170,9 @@ public class PortableFollowing implements Extension {
   }
 
   /**
-   * Stops live updates when the application context ends, because Helidon fires no shutdown event.
-   * An application server fires this event for each module, so it is ignored there.
+   * Stops live updates when the CDI application context is about to be destroyed. This is needed on
+   * Helidon, which fires no shutdown event. In an application server it does nothing, because there
+   * {@code @BeforeDestroyed} is fired for each module.
    */
   void stopping(
       @Observes @Priority(Integer.MAX_VALUE) @BeforeDestroyed(ApplicationScoped.class)

@@ -113,9 +113,10 @@ final class RefreshedBeans {
   private final ModuleContexts modules;
 
   /**
-   * Creates an empty scope.
+   * Creates the storage for {@code RefreshScoped} beans, without any instance.
    *
-   * @param inputsOf returns the values that a bean may depend on, and starts tracking them
+   * @param inputsOf returns the injected configuration values that a bean may depend on, and
+   *     registers them to be read again when the configuration changes
    * @param destroyedAfter the minimum time for which a replaced instance is kept
    */
   RefreshedBeans(
@@ -228,11 +229,12 @@ final class RefreshedBeans {
   }
 
   /**
-   * Recreates, one at a time, the refresh-scoped beans that depend on a {@code changed} property or
-   * on a {@code renewed} injected value, such as a config mapping.
+   * Recreates, one at a time, the refresh-scoped beans that a configuration change affects.
    *
-   * @param upToDate selects the beans whose instance already has the new values
-   * @return the beans that keep their instance, each with the failure to create the new one
+   * @param changed the names of the changed properties
+   * @param renewed the injected values, such as config mappings, that the change has replaced
+   * @param upToDate selects the beans to skip, because their instance already has the new values
+   * @return the beans that keep their old instance, each with the exception from creating a new one
    */
   Map<Contextual<?>, Throwable> refresh(
       Set<String> changed,
@@ -263,8 +265,10 @@ final class RefreshedBeans {
   }
 
   /**
-   * Returns the names of the properties that a bean depends on, directly or through the
-   * refresh-scoped beans that it used while it was created.
+   * Returns the names of the properties that a refresh-scoped bean depends on, directly or through
+   * the other refresh-scoped beans that it used while it was created.
+   *
+   * @param ofValue returns the names of the properties that an injected value depends on
    */
   Set<String> madeFrom(Contextual<?> bean, Function<ValuePoint, Set<String>> ofValue) {
     Set<Contextual<?>> all = new HashSet<>();

@@ -13,8 +13,9 @@ class RequestInstances {
   private final Map<Contextual<?>, RefreshedBeans.Held<?>> inUse = new HashMap<>();
 
   /**
-   * Returns the instance that this request already uses, or else the current one, which may be
-   * null.
+   * Returns the instance of a refresh-scoped bean that this request uses. On the first call, it is
+   * taken from {@code present}, and kept until the request ends. Returns null if the bean has no
+   * instance yet.
    */
   synchronized <T> RefreshedBeans.Held<T> keep(
       Contextual<T> bean, Supplier<RefreshedBeans.Held<T>> present) {

@@ -32,8 +32,10 @@ final class RestartRequired {
   /**
    * Code that reads a property only once, and so misses later changes.
    *
+   * @param title the name of the code in messages
    * @param defaultValue the value that it uses if the property is missing
-   * @param exists whether the code may have run by now
+   * @param exists whether the code may have run by now; false if it certainly has not read the
+   *     property yet
    * @param observed whether its lookup was seen at run time, rather than inferred from an injection
    *     point or bytecode
    */
@@ -146,17 +148,20 @@ final class RestartRequired {
   }
 
   /**
-   * Returns whether {@code type} contains none of the code that reads a property only once, as
-   * listed in {@code readers}. A class that does contain such code may use its injected field only
-   * at startup. Updating that field then does not show that a change has taken effect.
+   * Returns whether none of the {@code readers}, which read a property only once, is in the given
+   * class. Only then does updating an injected field of the class show that a change has taken
+   * effect. Otherwise, the class may have used that field only at startup.
    */
   private static boolean isApart(Class<?> type, List<Reader> readers) {
     return readers.stream().noneMatch(one -> one.title().startsWith(type.getSimpleName() + "."));
   }
 
   /**
-   * Returns whether a reader still has an outdated value. A lookup that seemed to happen only once
-   * may have been repeated since.
+   * Returns whether code that read a property only once still has an outdated value. It does not if
+   * the property is back at the value that the code read, or if the code has since been seen to
+   * look it up again.
+   *
+   * @param read the value that the code read; empty if the property was not set
    */
   private boolean isStale(String name, Reader reader, Optional<String> read) {
     return !reader.seesSame(read, present.read(() -> stores.textAtStart(name)))

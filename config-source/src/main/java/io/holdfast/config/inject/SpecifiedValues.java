@@ -28,8 +28,9 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.config.spi.Converter;
 
 /**
- * Reads through the MicroProfile API, and imitates Open Liberty, Helidon and Payara where their
- * injection differs from a lookup. A live value is thus the one that a restart would inject.
+ * Reads the values for injection points through the standard MicroProfile Config API. Where Open
+ * Liberty, Helidon or Payara injects something other than a plain lookup returns, this class does
+ * the same. A live update thus sets the value that a restart would inject.
  */
 final class SpecifiedValues implements ValueReader {
   private static final Pattern COMMA = Pattern.compile("(?<!\\\\),");

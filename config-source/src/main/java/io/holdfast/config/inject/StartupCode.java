@@ -35,9 +35,10 @@ final class StartupCode {
       "(java.util.concurrent.Flow|org.reactivestreams|org.eclipse.microprofile.reactive.streams).*";
 
   /**
-   * A read of a configuration value by initialization code.
+   * A read of a configuration value by a bean's initialization code, such as its constructor.
    *
-   * @param exists whether that code may have run by now
+   * @param title the name of that code in messages
+   * @param exists whether that code may have run by now; false if it certainly has not
    */
   record Use(String title, CodeReads.Read read, BooleanSupplier exists) {
     void addTo(Map<String, List<Use>> uses) {
@@ -75,7 +76,10 @@ final class StartupCode {
    */
   private final Set<ValuePoint> triedByCreation = new HashSet<>();
 
-  /** Values that a {@code Provider} or the like reads on demand. */
+  /**
+   * The configuration values that beans read on demand, through an injected {@code Provider} or a
+   * similar type.
+   */
   private final Set<ValuePoint> provided = new HashSet<>();
 
   /**
@@ -126,7 +130,8 @@ final class StartupCode {
   }
 
   /**
-   * Records framework code that reads all settings under a prefix, which it is assumed to do once.
+   * Finds the methods of a framework class that iterate over all properties under a prefix, and
+   * records each with its prefix. Such a method is assumed to run only once, at startup.
    */
   private void addListers(Class<?> type) {
     Optional<ClassFile> file = ClassFile.of(type);
@@ -208,8 +213,12 @@ final class StartupCode {
   }
 
   /**
-   * Records what a bean's initialization code reads, except values that it reads again when
-   * notified of a change.
+   * Records the configuration that a bean's initialization code reads. Values that the bean reads
+   * again when it is notified of a change are left out.
+   *
+   * @param roots the calls that initialize the bean, each with a test for whether it may have run
+   *     by now
+   * @param observers the bean's observers of configuration changes
    */
   private void addUses(Class<?> type, Map<Step, BooleanSupplier> roots, List<Method> observers) {
     Map<Step, CodeReads> found = new HashMap<>();
@@ -240,8 +249,9 @@ final class StartupCode {
             code.prefixes.forEach(prefix -> listers.put(prefix, title));
           }
           reads.forEach(read -> new Use(title, read, roots.get(root)).addTo(uses));
-          // The initialization code may start other threads. Record their reads as uncertain,
-          // because such a thread may read a value only once, or repeatedly in a loop.
+          // Now analyze the code that the initialization may run on other threads. Record its reads
+          // only as possible one-time reads, because such a thread may read a value once or in a
+          // loop.
           code.reads.clear();
           code.followTasks().followUnknown();
           addPossibleUses(title, code, again);

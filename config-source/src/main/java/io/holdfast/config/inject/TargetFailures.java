@@ -39,6 +39,7 @@ final class TargetFailures {
    *
    * @param values looks up the new value of a property
    * @param changed the properties that this attempt changes
+   * @param round receives the rejections that the exceptions are turned into
    */
   TargetFailures(Function<String, Optional<String>> values, Set<String> changed, Round round) {
     this.values = values;
@@ -51,8 +52,12 @@ final class TargetFailures {
   }
 
   /**
-   * Records that updating a target, such as a field or a bean, has failed. Rejects the changed
-   * properties that the target depends on, and returns their names.
+   * Records that updating a field or bean has failed, and rejects the changed properties that it
+   * depends on.
+   *
+   * @param target the name of the field or bean in messages
+   * @param madeFrom the names or prefixes of the properties that it depends on
+   * @return the names of the rejected properties
    */
   Set<String> report(String target, Set<String> madeFrom, Throwable failure) {
     Set<String> names = changed.stream().filter(madeFrom::contains).collect(Collectors.toSet());
@@ -106,8 +111,9 @@ final class TargetFailures {
       String names =
           madeFrom.stream()
               .filter(name -> !name.isEmpty() && message.contains(name + " "))
-              // Keep only names that have a value or indicate a secret. A password that contains
-              // "${" is parsed as a reference, so an undefined name may be a part of it.
+              // Show a property name only if the property has a value or its name indicates a
+              // secret. Any other name could be part of a password: in "ab${cd}", "cd" is looked up
+              // as a property.
               .filter(name -> Secrets.isName(name) || values.apply(name).isPresent())
               .sorted()
               .limit(NAMES_MAX)

@@ -29,7 +29,10 @@ sealed interface ValuePoint {
    * @param defaultValue the default as text; empty if there is none
    */
   record Property(String name, Type type, Optional<String> defaultValue) implements ValuePoint {
-    /** Returns an injection point that accepts any value of the property, or none. */
+    /**
+     * Returns a placeholder injection point for a property, whose read never fails: it has the type
+     * {@code ConfigValue}, so the property may have any value or be missing.
+     */
     static ValuePoint anyValueOf(String name) {
       return new Property(name, ConfigValue.class, Optional.empty());
     }
@@ -83,8 +86,8 @@ sealed interface ValuePoint {
   String title();
 
   /**
-   * Describes the configuration that a field is injected with. Empty if there is none, or if the
-   * field looks its value up on demand, as a {@code Provider} does.
+   * Returns the property or config mapping that a field is injected with. Empty if the field is not
+   * injected with configuration, or if it looks its value up on demand, as a {@code Provider} does.
    */
   static Optional<ValuePoint> of(Field field) {
     boolean injected =

@@ -17,8 +17,10 @@ interface ValueReader {
   Object read(ValuePoint point);
 
   /**
-   * Reads the new value of an injection point during a change. If the runtime caches the value, as
-   * SmallRye does for mappings, {@code publications} receives the action that updates that cache.
+   * Reads the new value of an injection point while a configuration change is validated.
+   *
+   * @param publications receives an action to run once the change is accepted, if the runtime
+   *     caches the value, as SmallRye does for config mappings. The action updates that cache
    */
   default Object renew(ValuePoint point, Consumer<Runnable> publications) {
     return read(point);

@@ -44,9 +44,10 @@ public final class Deployment {
   private static final String WILDFLY_LOADER = "org.jboss.modules.ModuleClassLoader";
 
   /**
-   * The known deployments, keyed weakly by application name or by outermost class loader. A name is
-   * never garbage collected while it is a key, because its deployment holds it strongly. Guarded by
-   * its own monitor.
+   * The known deployments. The key is the application's name if its server provides one, or else a
+   * class loader of the application. Keys are weak, so that class loaders can be garbage collected.
+   * An entry with a name is never collected, because its value refers to the name. Guarded by its
+   * own monitor.
    */
   private static final Map<Object, Deployment> KNOWN = new WeakHashMap<>();
 
@@ -67,7 +68,8 @@ public final class Deployment {
   public static Deployment of(ClassLoader loader) {
     Deployment found = known(loader);
     if (found.watched.get() && found.isRemoved()) {
-      // The known deployment was replaced by a new one with the same name.
+      // WildFly has removed the deployment that was found, so this loader belongs to a new one with
+      // the same name. Clean up the old one, and look again.
       found.end();
       return known(loader);
     }
@@ -101,8 +103,9 @@ public final class Deployment {
   }
 
   /**
-   * Returns the loader that identifies an application outside a server. A loader that the
-   * application created, such as a plugin's, belongs to that application.
+   * Returns the class loader that identifies an application that does not run in an application
+   * server. Normally that is {@code loader} itself. If one of its ancestors already identifies an
+   * application, as for the loader of a plugin that the application created, it is that ancestor.
    */
   private static ClassLoader outsideServers(ClassLoader loader) {
     return Stream.iterate(loader, Objects::nonNull, ClassLoader::getParent)
@@ -160,9 +163,9 @@ public final class Deployment {
 
   /**
    * Polls until the application has started or WildFly has removed it, and in the latter case runs
-   * the cleanup actions. This replaces {@link WildFlyRemoval}, which is not installed if this
-   * library is a server module rather than part of the application. Cleaning up after the removal
-   * works there, because a server module can still load its classes.
+   * the cleanup actions. Polling is needed if this library is installed as a WildFly module rather
+   * than packaged with the application, because {@link WildFlyRemoval} is then not activated. Such
+   * a module can still load its classes after the removal, so it is not too late to clean up.
    */
   private void watch() {
     try {

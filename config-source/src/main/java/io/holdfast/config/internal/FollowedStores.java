@@ -22,7 +22,10 @@ public interface FollowedStores extends ApplicationStatus {
    * Config's sources.
    */
   interface Source {
-    /** Returns all Holdfast sources of a Config that contains this source. */
+    /**
+     * Returns the object that represents all Holdfast config sources of {@code config}, which must
+     * contain this source.
+     */
     FollowedStores storesOf(Config config);
   }
 
@@ -45,9 +48,9 @@ public interface FollowedStores extends ApplicationStatus {
    * Includes the changes that were made since the stores were first read.
    *
    * @param ofModules the Configs of the application's other modules that use the same stores
-   * @param changes runs the task that applies a change, on the calling thread and in the
-   *     application's context
-   * @param observers runs the application's observers in the same way
+   * @param changes runs the task that applies a change. It must run it on the calling thread, after
+   *     setting up the application's context, such as its class loader
+   * @param observers likewise runs the task that notifies the application's observers
    */
   void follow(Follower follower, List<Config> ofModules, Executor changes, Executor observers);
 
@@ -57,7 +60,10 @@ public interface FollowedStores extends ApplicationStatus {
    */
   void reportPartialUse(String property, Supplier<Optional<String>> problem);
 
-  /** Called when the last startup observer has run. */
+  /**
+   * Marks the end of the application's startup. Called when the last observer of the CDI startup
+   * event has run.
+   */
   void startupEnded();
 
   /**

@@ -41,31 +41,39 @@ public interface Follower {
 
   /**
    * Validates a configuration change before it is applied. Config lookups on this thread already
-   * return the new values.
+   * return the new values; those on other threads do not.
    *
+   * @param names the changed properties
    * @param round collects the properties whose new values are rejected
-   * @param toLookups makes the new values visible to all lookups
-   * @return the action that makes the new values visible to lookups and to new beans
+   * @param toLookups makes Config lookups on all threads return the new values
+   * @return the action to run if the change is accepted. It runs {@code toLookups}, and makes beans
+   *     that are created afterwards get the new values
    */
   Runnable prepare(
       Set<String> names, StoreView before, StoreView after, Round round, Runnable toLookups);
 
   /**
-   * Returns the task that updates existing beans with the new values that Config lookups already
-   * return. See {@link Adapter#takeCommit}.
+   * Returns the task that injects new values into the existing beans. It covers all changes that
+   * Config lookups have started to return since the last call. See {@link Adapter#takeCommit}.
+   *
+   * @param committed the values that the beans have before the task runs
+   * @param published the values that Config lookups return, which the task injects
    */
   Adapter.Commit takeCommit(StoreView committed, StoreView published);
 
   /**
-   * Called at the end of each configuration change, when Config lookups already return the new
-   * values. Returns the problems to report that did not cause a value to be rejected; see {@link
-   * Adapter#conclude}.
+   * Finishes a configuration change, once Config lookups return the new values. Returns the
+   * problems to report other than rejected values, such as stored properties that have no effect;
+   * see {@link Adapter#conclude}.
    *
    * @param names the changed properties; may be empty
    */
   Outcome conclude(Set<String> names, StoreView before, StoreView after);
 
-  /** Returns the record of rejected changes and required restarts, which the caller updates too. */
+  /**
+   * Returns the mutable object that tracks which changes the application has rejected, and which
+   * need a restart. Both this follower and its caller update it.
+   */
   Findings findings();
 
   /**

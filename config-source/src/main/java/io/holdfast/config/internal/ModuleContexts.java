@@ -32,9 +32,12 @@ public final class ModuleContexts {
   private volatile Optional<Instance<RequestContextController>> requests = Optional.empty();
 
   /**
-   * Called when the application starts.
+   * Sets the application's class loaders and enables CDI request contexts. Called when the
+   * application starts.
    *
-   * @param main the context class loader for code outside the given modules
+   * @param main the context class loader for code that belongs to none of the modules
+   * @param modules the class loaders of the application's modules, such as the WARs in an EAR
+   * @param controllers used to activate a CDI request context
    */
   public void start(
       ClassLoader main, Set<ClassLoader> modules, Instance<RequestContextController> controllers) {
@@ -51,8 +54,9 @@ public final class ModuleContexts {
   // server's own namespace.
   public void capture(ClassLoader module) {
     try {
-      // Check that the thread has a module's JNDI namespace. Servers start modules other than web
-      // modules without one; this lookup then throws, and nothing is captured.
+      // This lookup only tests whether the thread has a module's JNDI namespace. Servers provide
+      // one when they start a web module, but not for other modules. Without it the lookup throws,
+      // and no Jakarta EE context is saved for this module.
       InitialContext.doLookup("java:module/ModuleName");
       Object service = InitialContext.doLookup("java:comp/DefaultContextService");
       // Use reflection, because a shared library may not see the Jakarta Concurrency API.
@@ -77,7 +81,10 @@ public final class ModuleContexts {
         : "";
   }
 
-  /** Runs code that belongs to no single module, without a request context. */
+  /**
+   * Runs code on this thread in the context of the application as a whole, rather than that of one
+   * module such as a WAR. No CDI request context is activated.
+   */
   public void run(Runnable code) {
     enter(firstCaptured, () -> withLoader(mainLoader, code));
   }

@@ -10,8 +10,9 @@ public final class RuntimeSettings {
   public static final String QUARKUS = "quarkus.";
 
   /**
-   * Matches a log level property. The first group is its owner, the second the category, possibly
-   * quoted.
+   * Matches a log level property, such as {@code quarkus.log.category."com.acme".level}. Group 1 is
+   * {@code quarkus} or {@code holdfast}. Group 2 is the category, with any quotes; it is absent for
+   * the root logger.
    */
   public static final Pattern LOG_LEVEL =
       Pattern.compile("(quarkus|holdfast)\\.log\\.(?:category\\.(.+)\\.)?level");

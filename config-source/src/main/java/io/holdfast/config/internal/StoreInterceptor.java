@@ -27,7 +27,7 @@ import java.util.Optional;
  *
  * <p>SmallRye creates one for each Config, through the service loader. Thread-safe.
  */
-@Priority(9000) // Outermost, so that other interceptors cannot change the lookups that it sees.
+@Priority(9000) // Runs before other interceptors, so it sees each lookup before they change it.
 public final class StoreInterceptor implements ConfigSourceInterceptor {
   private static final long serialVersionUID = 1;
   private static final System.Logger LOG = System.getLogger(StoreInterceptor.class.getName());
@@ -46,7 +46,7 @@ public final class StoreInterceptor implements ConfigSourceInterceptor {
   /** SmallRye accepts unknown properties from sources whose names start with this prefix. */
   private static final String EXEMPT_SOURCE = "EnvConfigSource";
 
-  /** A store's config source. */
+  /** What this interceptor needs to know about a Holdfast config source. */
   public interface Store {
     String getName();
 
@@ -59,8 +59,9 @@ public final class StoreInterceptor implements ConfigSourceInterceptor {
     boolean hasList(String list);
 
     /**
-     * Returns the unescaped text of a property, if {@code escaped} is the store's escaped form of a
-     * literal value.
+     * Returns a stored value as it was written. The config source adds escapes to a value that must
+     * not be expanded as an expression; this method undoes that. Empty if {@code escaped} is not
+     * such an escaped value of the named property.
      */
     Optional<String> literalOf(String name, String escaped);
 
@@ -131,9 +132,10 @@ public final class StoreInterceptor implements ConfigSourceInterceptor {
   }
 
   /**
-   * Hides a list element that comes from a lower-priority source if the store defines that list. In
-   * its place, returns the config mapping's default for all elements, such as that of {@code
-   * hosts[*].port}, or null if there is none.
+   * Keeps a list that the store defines from being merged with the same list in a lower-priority
+   * source. If {@code value} is an element from such a source, as for {@code hosts[2].port}, the
+   * result is the config mapping's default for {@code hosts[*].port}, or null if there is none. Any
+   * other value is returned unchanged.
    */
   private ConfigValue withoutHidden(
       ConfigSourceInterceptorContext context, String name, ConfigValue value) {

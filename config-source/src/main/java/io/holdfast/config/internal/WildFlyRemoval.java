@@ -9,9 +9,10 @@ import org.jboss.msc.service.StartContext;
 import org.jboss.msc.service.StopContext;
 
 /**
- * Ends a deployment that WildFly removes without a CDI event, such as a failed one. WildFly stops
- * this service while the library can still load the classes that close a connection. Only WildFly
- * loads this class, and only from the application's own archive.
+ * Closes an application's store connections when WildFly removes its deployment without a CDI
+ * event, as after a failed deployment. This is a WildFly service, which WildFly stops early enough
+ * that the classes for closing a connection can still be loaded. Only WildFly loads this class, and
+ * only if this library is packaged in the application.
  */
 public final class WildFlyRemoval implements ServiceActivator, Service {
   private final Deployment deployment = Deployment.of(WildFlyRemoval.class.getClassLoader());

@@ -42,10 +42,11 @@ public record ApplicationProperties(
   }
 
   /**
-   * A key that gives a property a value.
+   * A key in the store that gives a property a value.
    *
-   * @param value the value, with references expanded only if that was requested; empty for a secret
-   *     that is not revealed
+   * @param layer the key prefix that the key is under, such as {@code config/shop/}
+   * @param value the value, with references to other properties expanded only if that was
+   *     requested; empty for a secret that is not revealed
    */
   public record Source(String key, String layer, long modRevision, Optional<String> value) {}
 

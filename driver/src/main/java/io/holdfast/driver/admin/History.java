@@ -64,7 +64,8 @@ public interface History {
    *
    * @param steps the lists of changes to pass to {@link Rollouts#apply}, one call each, in order. A
    *     change fails if its key has been modified since the rollback was planned
-   * @param conflicts why the changes cannot be written in one revision, if there are several lists
+   * @param conflicts why the changes had to be split into several steps; empty if they can be
+   *     written in one revision
    * @param plan the properties that change; its notes say what is not rolled back
    */
   record Rollback(List<List<KeyChange>> steps, Optional<String> conflicts, Plan plan) {}
@@ -120,11 +121,13 @@ public interface History {
   void purge(String prefix, String application);
 
   /**
-   * Removes the earlier values of all profiles of an application: its history entries, its drafts
-   * and rollouts that are not in use, and the earlier versions of its keys. Removing those versions
-   * compacts the whole store, no further than needed. Requires root. Can be repeated.
+   * Removes the earlier values of an application, in all its profiles. This deletes its history
+   * entries, its drafts and rollouts that are not in use, and the earlier versions of its keys. To
+   * delete those versions, the whole store is compacted, but no further than needed. Requires root.
+   * Can be repeated.
    *
-   * @param keepRevisions whether to leave out the compaction
+   * @param prefix the key prefix under which applications are stored, such as {@code config/}
+   * @param keepRevisions true to skip the compaction, which keeps the earlier versions of the keys
    */
   default Purged purge(String prefix, String application, boolean keepRevisions) {
     throw new HoldfastException(

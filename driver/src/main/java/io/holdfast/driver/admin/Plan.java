@@ -91,7 +91,8 @@ public record Plan(
       boolean restartRequired,
       Optional<String> problem) {
     /**
-     * Hashes only the name, which is usually enough to distinguish changes when plans are grouped.
+     * Returns a hash of the property name only. The name is usually enough to tell changes apart
+     * when plans are grouped by their changes.
      */
     @Override
     public int hashCode() {
@@ -151,9 +152,10 @@ public record Plan(
     }
 
     /**
-     * Sets the key prefix under which applications are stored, such as {@code config/}. For a
-     * changed key outside it, the prefix is derived from the schemas, or else from a {@code
-     * config/} segment in the key.
+     * Sets the key prefix under which applications are stored, such as {@code config/}. The plan
+     * needs it to tell which application a key belongs to. If a changed key does not start with
+     * this prefix, its prefix is derived from the schemas, or else from a {@code config/} segment
+     * in the key.
      */
     public Options withPrefix(String root) {
       return new Options(Optional.of(root), applications, excluded, profiles, reveal, dialect);

@@ -43,17 +43,19 @@ public record Preview(
     DELETE,
     /** The key already has this value, or is already absent. */
     NONE,
-    /** The user may not read the key. */
+    /** The effect is not disclosed, because the user may not read the key. */
     UNKNOWN
   }
 
   /**
    * A reason why the store would refuse the previewed changes, or a warning about them.
    *
-   * @param refusal false for a warning
-   * @param revision the index of the list of changes in the request, from 0; not a store revision
-   * @param key a key, or the prefix of a layer, rule or tenant; empty for the revision as a whole
-   * @param property empty unless it concerns one property
+   * @param refusal true if the store would refuse the changes; false for a warning
+   * @param revision which of the previewed lists of changes it concerns, counted from 0; not a
+   *     store revision
+   * @param key the key that it concerns, or the key prefix of a layer, approval rule or tenant;
+   *     empty if it concerns the whole list of changes
+   * @param property the name of the property; empty unless it concerns one property
    * @param message names the cause, and never contains a value
    */
   public record Finding(
@@ -89,8 +91,9 @@ public record Preview(
   }
 
   /**
-   * Describes the draft that each previewed list of changes would be saved as. Each draft is
-   * checked against the current store, ignoring the earlier lists.
+   * The draft that changes would be saved as, for previewing the creation of a draft instead of a
+   * direct write. If several lists of changes are previewed, each is checked as such a draft
+   * against the current store, ignoring the lists before it.
    *
    * @param target the application's key prefix; empty to derive it from the first changed key
    * @param replace whether it may replace a draft or an ended rollout of that name
@@ -152,10 +155,10 @@ public record Preview(
     }
 
     /**
-     * Sets lists of changes that are assumed to be written before the previewed ones. The preview
-     * reports no writes or findings for them, and counts their quota usage only through {@link
-     * #after}. Its plan does include their effect, because it compares the current store with the
-     * final result.
+     * Sets lists of changes to treat as already written when the preview starts. The preview
+     * reports no writes or findings for these assumed changes. They count against quotas only if
+     * their own preview is passed to {@link #after}. The preview's plan does include their effect,
+     * because it compares the current store with the final result.
      */
     public Options withAssumed(List<List<KeyChange>> revisions) {
       return new Options(plan, draft, schemaOverride, emergency, revisions, usage);
@@ -189,7 +192,10 @@ public record Preview(
       return assumed;
     }
 
-    /** Returns the opaque quota usage of the preview given to {@link #after}; empty without one. */
+    /**
+     * Returns how much of the tenants' quotas the earlier preview given to {@link #after} would
+     * use, in an opaque encoding. Empty if that method was not called.
+     */
     public Bytes usage() {
       return usage;
     }

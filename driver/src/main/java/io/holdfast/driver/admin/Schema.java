@@ -8,13 +8,14 @@ import java.util.Optional;
  * A schema that the store checks writes against: a JSON Schema, or one that an application has
  * published.
  *
+ * @param target the key that it applies to, or a key prefix if it ends with a slash
  * @param id identifies an application's schema; empty for a JSON Schema, as are {@code version} and
  *     {@code profiles}
  * @param running the number of running instances that published it
  * @param active whether it is in effect
  * @param problem why the store ignores the schema, if it does
- * @param unchecked the checks that the store cannot make, each with its reason; filled only if the
- *     document of an application's schema is included
+ * @param unchecked the application's validations that the store cannot perform, each with its
+ *     reason. Filled only for an application's schema, and only if {@code document} is present
  */
 public record Schema(
     String target,

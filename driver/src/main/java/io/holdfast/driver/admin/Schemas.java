@@ -160,7 +160,8 @@ public interface Schemas {
   }
 
   /**
-   * Returns the effective properties of an application for display. Values that are encrypted at
+   * Returns the effective properties of an application, for showing them to a user. Unless
+   * {@code reveal} is true, the values of secrets are omitted. Here, values that are encrypted at
    * rest also count as secrets, unless that was disabled with the command {@code holdfast
    * encryption unmask}.
    */

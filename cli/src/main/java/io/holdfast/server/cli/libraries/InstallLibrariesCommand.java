@@ -30,7 +30,10 @@ import picocli.CommandLine.Spec;
       "  holdfast install-libraries --local-repository /srv/build/repository"
     })
 public final class InstallLibrariesCommand implements Callable<Integer> {
-  /** The directory of the package or clone. The launcher sets it. */
+  /**
+   * The system property that names Holdfast's home directory: an unpacked distribution or a Git
+   * clone. The {@code holdfast} launcher script sets it.
+   */
   private static final String HOME_PROPERTY = "holdfast.home";
 
   @Spec private CommandSpec spec;
@@ -47,7 +50,7 @@ public final class InstallLibrariesCommand implements Callable<Integer> {
       names = {"-h", "--help"},
       usageHelp = true,
       description = "Show this help.")
-  @SuppressWarnings("UnusedVariable") // picocli reads it.
+  @SuppressWarnings("UnusedVariable") // Only picocli uses this field, by reflection.
   private boolean help;
 
   @Override
@@ -68,7 +71,8 @@ public final class InstallLibrariesCommand implements Callable<Integer> {
             ? expandTilde(localRepository, userHome).toAbsolutePath().normalize()
             : MavenSettings.localRepository(userHome, System.getenv());
     try {
-      // A wrong directory is reported before a build of several minutes.
+      // Create the repository first, so that an unusable directory is reported at once, and not
+      // after the libraries have been built, which can take minutes.
       Files.createDirectories(repository);
       Libraries libraries = libraries(Path.of(home).normalize());
       int changed = libraries.installInto(repository);

@@ -23,10 +23,14 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * The directory that {@code packaging/libraries/collect.xml} writes.
+ * Holdfast's Java libraries, ready to be installed in a local Maven repository.
  *
+ * @param directory where the build has collected them, as {@code packaging/libraries/collect.xml}
+ *     describes
  * @param files the names of the poms and jars in {@code directory}
- * @param serverFiles the paths below {@code server} that belong into {@code holdfast-testing}
+ * @param server the directory with the server's files
+ * @param serverFiles the files, relative to {@code server}, that are added to the
+ *     {@code holdfast-testing} jar when it is installed
  */
 record Libraries(
     Path directory,
@@ -82,13 +86,14 @@ record Libraries(
         Content content =
             name.equals(file) ? out -> Files.copy(source, out) : out -> addServer(source, out);
         if (write(folder.resolve(name), content)) {
-          // The checksum of a file that Maven had downloaded.
+          // If Maven had downloaded the file that was just replaced, its checksum is now wrong.
           Files.deleteIfExists(folder.resolve(name + ".sha1"));
           changed++;
         }
         origins.append(name).append(">=\n");
       }
-      // Maven ignores a file that it downloaded from a repository which the build does not declare.
+      // Mark the files as installed locally. If Maven still had them recorded as downloaded, it
+      // would ignore them in builds that do not declare the repository they came from.
       write(folder.resolve("_remote.repositories"), origins.toString());
       if (version.endsWith("-SNAPSHOT")) {
         write(folder.resolve("maven-metadata-local.xml"), snapshotMetadata(artifact.getKey()));
@@ -125,7 +130,8 @@ record Libraries(
           in.transferTo(whole);
         }
       }
-      // The server's jars are already compressed.
+      // Add the server's files as a nested zip without compression, because its jars are already
+      // compressed.
       whole.closeEntry();
       whole.setLevel(Deflater.NO_COMPRESSION);
       whole.putNextEntry(entry(SERVER_ENTRY));

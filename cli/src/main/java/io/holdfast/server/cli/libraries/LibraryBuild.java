@@ -12,11 +12,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Builds the libraries in a clone, with the Maven wrapper. */
+/**
+ * Builds Holdfast's Java libraries from source in a Git clone of the project, with the Maven
+ * wrapper.
+ */
 final class LibraryBuild {
   /**
-   * The launcher has already built the server. Packaging it again would replace the jars of this
-   * process and of a running member.
+   * The Maven arguments for building the libraries. They skip packaging the server, which the
+   * launcher script has already built. Packaging it again would replace jars that this process, and
+   * any running member, is using.
    */
   private static final List<String> ARGUMENTS =
       List.of(
@@ -32,7 +36,11 @@ final class LibraryBuild {
 
   private LibraryBuild() {}
 
-  /** Returns the directory with the libraries. */
+  /**
+   * Builds the libraries in a Git clone, and returns the directory that contains their jars and
+   * poms. An existing build is reused if the environment variable {@code HOLDFAST_BUILD} is
+   * {@code never}.
+   */
   static Path run(Path clone, PrintWriter progress) throws IOException, InterruptedException {
     Path target = clone.resolve("packaging/libraries/target");
     Path libraries = target.resolve("libraries");

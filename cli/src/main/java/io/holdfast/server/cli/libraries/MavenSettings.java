@@ -33,7 +33,11 @@ final class MavenSettings {
     return userHome.resolve(".m2/repository").toAbsolutePath().normalize();
   }
 
-  /** Follows Maven's precedence: its arguments, its JVM options, the settings, the default. */
+  /**
+   * Returns the directory of the local Maven repository. As in Maven, the first of these wins:
+   * {@code maven.repo.local} in {@code MAVEN_ARGS}, the same in {@code MAVEN_OPTS},
+   * {@code localRepository} in {@code settings.xml}, and {@code ~/.m2/repository}.
+   */
   static Path localRepository(Path userHome, Map<String, String> environment) {
     String arguments = environment.getOrDefault("MAVEN_ARGS", "");
     return lastValue(REPOSITORY_OPTION, arguments)

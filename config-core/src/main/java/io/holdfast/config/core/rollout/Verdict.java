@@ -22,17 +22,19 @@ final class Verdict {
   private Optional<String> failure = Optional.empty();
 
   /**
-   * Creates a verdict from the application's state before the rollout's changes.
+   * Creates a verdict that has no failure yet, and records the application's state before the
+   * rollout's changes for comparison.
    *
    * @param before the values that were rejected before the rollout
-   * @param baseline the results of the health checks before the rollout
+   * @param baseline the result of each health check before the rollout: its problem, or empty if it
+   *     was up
    * @param changed the keys and properties that the rollout has changed
    */
   Verdict(Outcome before, Map<ReadinessCheck, Optional<String>> baseline, Set<String> changed) {
     this.rejectedBefore = new HashMap<>(before.rejected());
-    // Forget earlier rejections of the changed properties, so that a new value that is rejected for
-    // the same reason counts as a failure. The first word of a rejection's target is its key or
-    // property.
+    // Rejections from before the rollout do not fail it. Remove those of the properties that the
+    // rollout changes, so that a new value that is rejected for the same reason does fail it. An
+    // entry may be named "flags (partly applied)", for example, so also compare its first word.
     rejectedBefore
         .keySet()
         .removeIf(target -> changed.contains(target) || changed.contains(target.split(" ", 2)[0]));
@@ -75,7 +77,12 @@ final class Verdict {
     }
   }
 
-  /** Records a round of health checks, and fails if one that was up is now down. */
+  /**
+   * Records the results of running the health checks, and fails the rollout if a check that was up
+   * before is now down.
+   *
+   * @param problems the problem of each check; empty if it is up
+   */
   void checked(Map<ReadinessCheck, Optional<String>> problems) {
     problems.forEach(
         (check, problem) -> {

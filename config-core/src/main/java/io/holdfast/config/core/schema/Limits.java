@@ -64,8 +64,11 @@ public final class Limits {
   private Limits() {}
 
   /**
-   * Returns the constraints on a field's or getter's element type, and the size limits of the list
-   * or set around it, as in {@code @Size(max = 3) List<@Min(1) Integer>}.
+   * Converts the Bean Validation annotations on the type of a field or getter to schema
+   * constraints. For a list or set, the result covers both the elements and the size, as in
+   * {@code @Size(max = 3) List<@Min(1) Integer>}.
+   *
+   * @param type the schema type of the value, or of each element
    */
   public static List<Constraint> of(AnnotatedType member, ValueType type) {
     return of(member, member, type);
@@ -156,9 +159,10 @@ public final class Limits {
   }
 
   /**
-   * Adds the {@code @Size} limits of a type.
+   * Adds a schema constraint for each limit that a {@code @Size} annotation on the type sets.
    *
-   * @param max the rule for the upper limit; null to omit that limit
+   * @param min the kind of constraint for the lower limit, such as {@code MIN_SIZE}
+   * @param max the kind of constraint for the upper limit; null to omit that limit
    */
   private void addSizes(AnnotatedElement type, Rule min, Rule max) {
     for (Size size : enforced(type, Size.class).toList()) {

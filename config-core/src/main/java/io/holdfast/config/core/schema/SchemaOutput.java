@@ -24,8 +24,9 @@ public record SchemaOutput(Path file, Optional<SchemaTarget> named, Optional<Str
   private static final String SETTING = "holdfast.config.schema-file";
 
   /**
-   * Returns the schema's target, or throws an {@code IllegalArgumentException} if the application
-   * has no name.
+   * Returns the application, and the keys, that the schema is for.
+   *
+   * @throws IllegalArgumentException if the application has no name
    */
   public SchemaTarget target() {
     return named.orElseThrow(() -> new IllegalArgumentException(SchemaTarget.needsName(SETTING)));

@@ -13,7 +13,10 @@ import java.util.Set;
 /**
  * The application and the keys that a schema is for.
  *
- * @param version empty if the application has none
+ * @param version the application's version; empty if it has none
+ * @param layers the key prefixes that the application reads
+ * @param documents whether stored documents, such as YAML files, are expanded into properties
+ * @param listed the properties that the application lists as live or as requiring a restart
  */
 public record SchemaTarget(
     String application, String version, Layers layers, boolean documents, ListedProperties listed) {
@@ -39,8 +42,9 @@ public record SchemaTarget(
   }
 
   /**
-   * Returns the schema of the framework's own settings, such as Quarkus's, each adjusted as by
-   * {@link #asListed}.
+   * Returns the schema of the framework's own settings, such as Quarkus's. Whether each requires a
+   * restart follows the application's {@code holdfast.config.live-properties} and
+   * {@code holdfast.config.restart-properties}, if they list it.
    */
   public RuntimeSchema runtimeAsListed(Collection<Setting> settings) {
     return RuntimeSchema.of(
@@ -57,7 +61,10 @@ public record SchemaTarget(
     return setting + " needs an application name; set holdfast.config.application";
   }
 
-  /** The application's layer without a profile, such as {@code config/shop/}. */
+  /**
+   * Returns the key prefix of the application's own properties that belong to no profile, such as
+   * {@code config/shop/}.
+   */
   public String prefix() {
     return layers.prefixes().get(layers.profiles().size()).asUtf8();
   }

@@ -61,7 +61,10 @@ public final class StoredSchemas {
     return new SchemaKey(target, kind, schemaId).key();
   }
 
-  /** Writes the schema unless it exists, and marks it as running while the lease lives. */
+  /**
+   * Writes this instance's schema to the store unless it is already there. Also writes a key that
+   * shows that a running instance uses the schema; that key is deleted when the lease ends.
+   */
   void register(long lease) {
     PutRequest running =
         PutRequest.of(key(Kind.RUNNING, id) + Long.toHexString(lease), "").withLease(lease);
@@ -95,8 +98,9 @@ public final class StoredSchemas {
 
   /**
    * Makes this instance's schema the most recent one again if a newer version of the application
-   * was deployed and then removed. The newer version must have had no running instance at two calls
-   * in a row, because after only one call its instances may just be about to start.
+   * was deployed and then removed. Called periodically. It acts only if two calls in a row find the
+   * newer schema without a running instance, because at the first call, those instances may be
+   * about to start.
    */
   public void supersedeAbandoned() {
     Optional<Version> rival =

@@ -46,8 +46,11 @@ public record ListedProperties(List<String> live, List<String> restart, boolean 
   }
 
   /**
-   * Returns the length, without asterisks, of the longest entry that matches a property or the list
-   * that it is an element of; -1 if none matches.
+   * Returns how specific the best match for a property name is: the number of characters other than
+   * {@code *} in the longest matching entry, or -1 if none matches. An entry such as {@code hosts}
+   * also matches list elements such as {@code hosts[0]}.
+   *
+   * @param entries property names, in which {@code *} stands for any text
    */
   private int longestMatch(List<String> entries, String name) {
     String elements = relaxed ? "(\\.(\\d+|\\*)(\\..*)?)?" : "(\\[.*)?";

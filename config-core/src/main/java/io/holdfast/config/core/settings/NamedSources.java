@@ -26,7 +26,10 @@ public final class NamedSources {
     return all;
   }
 
-  /** Returns the property name of a setting for the named source. */
+  /**
+   * Returns the name that a setting has for an additional source. For example, for the source
+   * {@code team}, {@code holdfast.config.url} becomes {@code holdfast.config.more.team.url}.
+   */
   static String key(String name, String key) {
     return ConfigSetting.MORE.key() + "." + name + "." + key.substring(START.length());
   }
@@ -44,9 +47,12 @@ public final class NamedSources {
   }
 
   /**
-   * Returns the value of a setting that an additional source inherits from the first source. Most
-   * values are copied. The ordinal is lowered by {@code position}, the cache file gets the source's
-   * name as a suffix, and {@code holdfast.config.restart} is not inherited.
+   * Returns the value that an additional Holdfast source inherits from the application's first
+   * source, for a setting that it does not set itself. Most values are copied. The cache file gets
+   * the source's name as a suffix, and {@code holdfast.config.restart} is not inherited.
+   *
+   * @param name the name of the additional source
+   * @param position how far below the first source's ordinal the inherited ordinal is
    */
   private static Optional<String> inherited(
       String key, String name, int position, SettingReader first) {

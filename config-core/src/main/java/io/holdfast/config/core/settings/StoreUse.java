@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * The extent to which this process uses the configured store, which depends on its {@link RunMode}.
+ * How this process uses the configured store: fully, read-only or not at all. That depends on its
+ * {@link RunMode}, such as a test or dev mode.
  *
+ * @param level the log level of the notice
  * @param notice the message to log if the store is not used as usual
  */
 public record StoreUse(Extent extent, Level level, Optional<String> notice) {
@@ -34,9 +36,13 @@ public record StoreUse(Extent extent, Level level, Optional<String> notice) {
   }
 
   /**
-   * Decides how this process uses the store. The profiles are used only in the notice.
+   * Decides whether this process uses the store fully, read-only or not at all, from its settings
+   * and from whether it is a test or in dev mode.
    *
-   * @param searched where the settings were looked for
+   * @param profiles the active profiles, which help to detect the run mode and appear in the log
+   *     message
+   * @param searched describes where the settings were looked for, for the warning that no URL is
+   *     set
    */
   public static StoreUse of(SettingReader settings, List<String> profiles, String searched) {
 

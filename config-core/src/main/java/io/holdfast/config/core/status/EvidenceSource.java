@@ -23,8 +23,8 @@ public interface EvidenceSource {
    * this instance.
    *
    * @param run the ID of one attempt to roll out a draft
-   * @param concerned given a snapshot, returns the properties that the rollout changes, each with
-   *     the key that overrides it, if any
+   * @param concerned finds the properties that the rollout changes in a snapshot. Its result maps
+   *     each property name to the higher-priority store key that overrides the change, if any
    */
   List<Evidence> ofRun(
       String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned);

@@ -55,10 +55,12 @@ public final class InstanceReport implements AutoCloseable {
   /**
    * The result of a rollout's changes on this instance.
    *
-   * @param check the sequence number of the leader's request for readiness checks that this result
-   *     answers
+   * @param run the ID of one attempt to roll out a draft
+   * @param check which of the cluster leader's numbered requests to run the readiness checks this
+   *     result answers
    * @param unaffected whether no property has changed, as when a higher-priority layer overrides
    *     them all
+   * @param evidence the state of each changed property, such as applied or overridden
    * @param notReady the name of a readiness check that is down without failing the rollout
    */
   public record RunResult(
@@ -106,16 +108,20 @@ public final class InstanceReport implements AutoCloseable {
   private record Running(long revision, Instant since) {}
 
   /**
-   * The outcome of the last change.
+   * The outcome of applying the last configuration change to the application.
    *
-   * @param heldAt the last revision that was applied completely, if a later one was not
+   * @param heldAt if that change was not applied completely, the last revision that was; the report
+   *     keeps showing that revision
    */
   private record Applied(Outcome outcome, Optional<Running> heldAt) {}
 
   /**
-   * The state of the application that a report describes.
+   * The state of the application that a status report describes.
    *
+   * @param running the revision that the application has applied
    * @param seen the revision that {@code states} describes, which may not be applied completely
+   * @param evidence the states of the recently changed properties that were not applied
+   * @param states the state of every stored property, such as applied or overridden
    */
   private record State(
       Running running,
@@ -149,14 +155,15 @@ public final class InstanceReport implements AutoCloseable {
   private boolean warned;
 
   /**
-   * Whether the store has denied the application-wide report key, as for a user whose role covers
-   * only some profiles. The report is then written under a key that names those profiles.
+   * Whether the report is written under a key prefix that names this instance's profiles. That is
+   * the fallback after the store has denied writing under the prefix for the whole application, as
+   * for a user whose role covers only some profiles.
    */
   private boolean confined;
 
   /**
-   * Whether a report has already been written under the application-wide key, which does not name
-   * the instance's profiles.
+   * Whether the last status report was written under the key prefix for the whole application,
+   * rather than under the fallback prefix that also names this instance's profiles.
    */
   private boolean wroteUnconfined;
 
@@ -164,8 +171,12 @@ public final class InstanceReport implements AutoCloseable {
    * Creates this instance's status report, which is first written once a revision is known.
    *
    * @param layers the key prefixes that the application reads
-   * @param settled false while a change is being applied; no new revision is reported meanwhile
+   * @param settled returns false while a change is being applied; no new revision is reported
+   *     meanwhile
+   * @param evidence supplies the states of the properties, such as applied or overridden
    * @param given supplies the values in effect, or empty if they are not those of the store
+   * @param startFallback supplies the properties for which the instance started with the values of
+   *     the last successful start
    */
   public InstanceReport(
       Connection connection,
@@ -187,8 +198,9 @@ public final class InstanceReport implements AutoCloseable {
   }
 
   /**
-   * Records the latest revision at which a batch of events changes the application's layers. Events
-   * for instance reports are ignored, so that a report does not cause another.
+   * Advances the revision that this instance reports to that of the last watch event in the batch
+   * that changes one of the application's keys. Events for the status reports of instances are
+   * ignored, so that writing one report does not cause another.
    */
   public void tookOver(WatchBatch batch) {
     batch.events().stream()
@@ -205,7 +217,10 @@ public final class InstanceReport implements AutoCloseable {
     return delay;
   }
 
-  /** Records the revision that is in effect; called by the watch. */
+  /**
+   * Records the store revision whose values this instance now has, for the next status report.
+   * Called when the watch on the store delivers values.
+   */
   public void runs(long revision) {
     if (running.isEmpty()) {
       startRevision = revision;
@@ -238,11 +253,14 @@ public final class InstanceReport implements AutoCloseable {
   }
 
   /**
-   * Updates what the status report says about this instance's rollouts. The leader waits for new
-   * results, so they are written at once, and retried every second.
+   * Updates what the status report says about this instance's part in staged rollouts. The cluster
+   * leader waits for new results, so they are written at once, and a failed write is retried every
+   * second.
    *
    * @param id the instance ID by which rollouts select it; empty while it must not be selected
-   * @param restart the instance's answer to restart requests; empty if it does not restart itself
+   * @param results the result of each rollout that has selected this instance
+   * @param restart the instance's answer when a rollout asks it to restart; empty if it does not
+   *     restart itself
    */
   public synchronized void takesPart(
       Optional<String> id,
@@ -261,14 +279,18 @@ public final class InstanceReport implements AutoCloseable {
   }
 
   /**
-   * Offers this instance to the rollouts that select starting instances. Blocks.
+   * Tells the store that this instance is starting, so that a staged rollout can select it to start
+   * with the rollout's changes. Blocks until the store responds.
    *
-   * @return the keys, with their values, by which rollouts have selected this instance
+   * @param id the instance ID by which rollouts select it
+   * @return the store keys, with their values, that assign this instance to rollouts; empty if none
+   *     has selected it
    * @throws HoldfastException if the store has rejected the request, or the outcome is unknown
    */
   public Map<String, String> join(String id) {
-    // Join on the writer's thread: the store writes a report with this ID, and a concurrent report
-    // without the ID must not overwrite it.
+    // Send the request on the thread that writes the status reports. The store responds to it by
+    // writing a report with this instance ID, and a concurrent report without the ID must not
+    // overwrite that.
     return writer.call(
         () -> {
           Rollouts.Joining joining =
@@ -386,8 +408,9 @@ public final class InstanceReport implements AutoCloseable {
       }
       confined = true;
       if (wroteUnconfined) {
-        // Switch to a new lease. The old one is attached to the key that was just denied, and using
-        // a lease requires permission on all of its keys.
+        // Switch to a new lease before retrying under another key. An earlier report attached the
+        // key that was just denied to the old lease, and using a lease requires permission on all
+        // of its keys.
         writer.abandonLease();
       }
       write(json);

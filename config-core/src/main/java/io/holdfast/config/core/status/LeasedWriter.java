@@ -81,7 +81,13 @@ public final class LeasedWriter implements AutoCloseable {
         () -> take(turn, listener), delay.toMillis(), TURN_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Runs the periodic task once now, even during the backoff after a failure. */
+  /**
+   * Runs the periodic task once now on the writer's thread, even during the backoff after a
+   * failure.
+   *
+   * @param turn the periodic task, as given to {@link #repeat}
+   * @param listener is called if the task fails
+   */
   public void hurry(Runnable turn, Consumer<HoldfastException> listener) {
     executor.execute(
         () -> {

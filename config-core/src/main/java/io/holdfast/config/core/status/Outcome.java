@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /**
- * The result of applying a revision to an application.
+ * The result of applying a revision of the configuration to an application.
  *
  * @param rejected the fields, beans and keys that keep a previous value or have no effect, each
  *     with the reason
@@ -17,8 +17,8 @@ import java.util.function.UnaryOperator;
  *     Status reports and health checks show these, because their readers may have no permission to
  *     read the values
  * @param restartRequired the changed properties that are read only at startup
- * @param complete whether nothing keeps the value of an earlier revision
- * @param startable whether the beans can be created from this revision
+ * @param complete whether no part of the application keeps a value of an earlier revision
+ * @param startable whether the application's beans could be created with this revision's values
  */
 public record Outcome(
     Map<String, String> rejected,
@@ -60,8 +60,9 @@ public record Outcome(
   }
 
   /**
-   * Returns the key in {@link #rejected} for a property of which the application uses only the
-   * valid parts, such as some of its feature flags.
+   * Returns the name under which {@link #rejected} lists a property whose value is only partly
+   * valid, such as {@code flags (partly applied)}. The application uses the valid parts of such a
+   * value, for example some of the feature flags in it.
    */
   public static String partlyApplied(String property) {
     return property + " (partly applied)";
@@ -96,8 +97,11 @@ public record Outcome(
   }
 
   /**
-   * Returns a copy that also lists unreadable keys as rejected. Reports and health checks omit the
-   * text after a reason's first colon, because a parser's details may quote the value.
+   * Returns a copy that also lists store keys whose value cannot be parsed as rejected. Reports and
+   * health checks show each reason only up to its first colon, because the parser's details after
+   * it may quote the value.
+   *
+   * @param problems the reason for each such key
    */
   public Outcome withKeys(Map<String, String> problems) {
     return with(problems, reason -> reason.replaceFirst("(?s): .*", SEE_LOG));

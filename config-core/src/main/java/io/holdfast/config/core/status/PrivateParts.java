@@ -10,8 +10,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Records which non-public framework members that this library uses are missing. Each is logged
- * once, and stays in the health data. Thread-safe.
+ * Accesses non-public fields and methods of frameworks by reflection, and records those that the
+ * framework's release lacks. Each missing one is logged once, and is listed in the health check's
+ * data from then on. Thread-safe.
  */
 public final class PrivateParts {
   private static final System.Logger LOG = Loggers.named("PrivateParts");

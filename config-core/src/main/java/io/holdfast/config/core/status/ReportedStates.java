@@ -16,8 +16,9 @@ import java.util.Optional;
  * The state of every stored property on this instance, such as applied or overridden, compacted to
  * fit the size limit of its status report.
  *
- * @param others the state of all properties that are not listed; empty if they differ, because some
- *     did not fit
+ * @param listed property names, grouped by their state and its cause
+ * @param others the common state of all properties that are not in {@code listed}. Empty if they
+ *     have none, because properties in other states had to be left out to fit the limit
  */
 record ReportedStates(Map<Group, List<String>> listed, Optional<State> others) {
   static final int BYTES_MAX = 8192;

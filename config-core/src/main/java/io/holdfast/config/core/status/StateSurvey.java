@@ -107,8 +107,11 @@ final class StateSurvey {
   }
 
   /**
-   * Returns a property's state. It is overridden if a rollout replaces the stored value, and
-   * rejected if its key or part of its value is invalid; otherwise {@code examiner} decides.
+   * Returns the state of a stored property on this instance. The state is "overridden" if a staged
+   * rollout replaces the stored value, and "rejected" if the value of its store key is invalid in
+   * whole or in part.
+   *
+   * @param examiner returns the state of a property in all other cases
    */
   private static Evidence evidenceOf(
       String name, ConfigSnapshot snapshot, Outcome outcome, Function<String, Evidence> examiner) {

@@ -24,7 +24,10 @@ public record StoreStatus(
     boolean wrongStore,
     List<String> retained,
     List<String> startFallback) {
-  /** Whether all values are those of the store. */
+  /**
+   * Returns whether the application has the store's latest values: the store is connected, and no
+   * property keeps a value from a store that was replaced.
+   */
   public boolean current() {
     return connected && retained.isEmpty();
   }

@@ -11,9 +11,11 @@ import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
- * The caller and the purpose of a lookup, as determined from the current thread's stack.
+ * The code that is looking up a property, and its purpose, as determined from the current thread's
+ * stack.
  *
- * @param frames the first two frames outside the Config, the container and the JDK
+ * @param frames the two innermost stack frames that belong neither to the Config implementation,
+ *     nor to the CDI container, nor to the JDK
  * @param nested whether the property is looked up to expand an expression in another property's
  *     value
  */
@@ -26,8 +28,8 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
      */
     CHECK,
     /**
-     * A lookup for an injection point. The declaration of that point, not the lookup, shows whether
-     * it gets later changes.
+     * A lookup that the CDI container makes to fill an injection point. Whether the bean gets later
+     * changes depends on how the injection point is declared, so the lookup does not show that.
      */
     INJECTION,
     /** A lookup that builds a config mapping. */
@@ -37,7 +39,10 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
      * object.
      */
     ONCE,
-    /** A lookup by an observer of a change. */
+    /**
+     * A lookup by an observer of configuration changes, which reads the property again after a
+     * change.
+     */
     RELOAD,
     /** A lookup while creating a bean that is recreated at a change. */
     REFRESH,
@@ -118,8 +123,9 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
         || inner.stream().anyMatch(Caller::lists)) {
       return between.stream().anyMatch(Caller::injects) ? Purpose.INJECTION : Purpose.CHECK;
     }
-    // Look for config mapping code both inside and outside the call of the Config: in earlier
-    // releases of SmallRye Config, the mapping's generated class calls the Config.
+    // Check whether the lookup builds a config mapping. The frames of SmallRye's mapping code can
+    // be above the Config's own frames ("inner") or below them ("outer"). The latter happens in
+    // earlier SmallRye releases, where the class generated for a mapping calls the Config.
     if (inner.stream().anyMatch(Caller::maps) || outer.stream().anyMatch(Caller::maps)) {
       return Purpose.MAPPING;
     }

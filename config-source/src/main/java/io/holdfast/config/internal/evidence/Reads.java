@@ -38,8 +38,9 @@ public final class Reads {
 
   private enum Phase {
     /**
-     * No container has announced that it will report the end of the application's startup. So
-     * lookups during startup cannot be distinguished from later ones, which may be repeated.
+     * It is not known whether the application is still starting, because no CDI container has
+     * reported the beginning of its startup. A one-time lookup during startup then cannot be told
+     * from a later lookup, which may be repeated.
      */
     UNKNOWN,
     STARTING,
@@ -48,20 +49,29 @@ public final class Reads {
 
   private enum Time {
     ONCE,
-    /** The lookup was made on the thread that starts the application. */
+    /** The lookup was made during startup, on the thread that starts the application. */
     START,
     /** The lookup was made on another thread during startup, possibly to serve a request. */
     BESIDE_START
   }
 
-  /** A lookup that is not expected to be repeated, with the stored value that it got. */
+  /**
+   * A lookup of a property that is not expected to be repeated.
+   *
+   * @param mapping whether the lookup was made to build a config mapping
+   * @param version the sequence number of the configuration that the lookup saw
+   * @param value the stored value that it got; empty if the store had none
+   */
   private record Reading(
       Site site, Time time, boolean mapping, long version, Optional<String> value) {}
 
   /**
-   * Code that has read a property once.
+   * Code that has read a property only once, and so may miss its changes.
    *
-   * @param mapping whether it has built a config mapping, which may be rebuilt at a change
+   * @param title the name of the code in messages
+   * @param framework whether the code belongs to a runtime or framework, and not to the application
+   * @param mapping whether the code read the property to build a config mapping, which may be
+   *     rebuilt when the configuration changes
    */
   public record Reader(String title, boolean framework, boolean mapping) {}
 
@@ -134,8 +144,10 @@ public final class Reads {
   private int purgeAt = PURGE_MIN;
 
   /**
-   * Creates the recorder. Must be called on the thread that starts the application.
+   * Creates an empty record of property lookups. Must be called on the thread that starts the
+   * application.
    *
+   * @param quarkus whether the application runs on Quarkus
    * @param onRepeated called when code that seemed to read a changed property only once reads it
    *     again
    */
@@ -163,8 +175,10 @@ public final class Reads {
   }
 
   /**
-   * Returns whether to record a lookup. Names such as {@code %prod.greeting} are skipped, because
-   * the snapshot holds the properties of active profiles under their plain names.
+   * Returns whether to record a lookup of this name. A name with a profile, such as
+   * {@code %prod.greeting}, is not recorded, because the stored properties of active profiles are
+   * kept under their plain names. A name that the store lacks ({@code property} is null) is
+   * recorded only until the memory limit for such names is reached.
    */
   private boolean isWanted(String name, StoredProperty property) {
     return !ProfileNames.isMarked(name)
@@ -181,13 +195,15 @@ public final class Reads {
       return;
     }
     Name known = entry(name, property == null);
-    // Record the sequence number of the configuration that this lookup saw. Use 0 if its value is
-    // outdated, as it can be on a thread that is pinned to an earlier revision.
+    // Each configuration change gets a sequence number. Find the number of the configuration that
+    // this lookup saw: the current one, or 0 if the lookup got an outdated value. That can happen
+    // on a thread that is pinned to an earlier revision.
     long number =
         present.number > 1 && snapshot.differsIn(name, present.snapshot) ? 0 : present.number;
     Optional<String> value = Optional.ofNullable(property).map(StoredProperty::value);
     if (quarkus && property == null && phase == Phase.UNKNOWN && name.startsWith("quarkus.")) {
-      // Thousands of runtime settings are looked up; walking the stack for each would slow startup.
+      // Attribute this lookup to Quarkus without walking the stack. Quarkus looks up thousands of
+      // its own settings at startup, and a stack walk for each would slow that down.
       known.add(new Reading(RUNTIME, Time.START, false, number, value));
       return;
     }
@@ -255,10 +271,14 @@ public final class Reads {
   }
 
   /**
-   * Records a lookup by code that is expected to read the property again after changes. This
-   * disproves some earlier "read only once" records, which are dropped. If the caller is a change
-   * observer, these are all records from its class. Otherwise, they are the records of the same
-   * call site that were made during startup on another thread.
+   * Records a lookup by code that is expected to read the property again after changes. Earlier
+   * lookups that were taken for one-time reads are dropped if this lookup disproves that:
+   *
+   * <ul>
+   *   <li>If the caller is an observer of configuration changes, all lookups from its class.
+   *   <li>Otherwise, the lookups that the same call site made during startup, on a thread other
+   *       than the one that starts the application.
+   * </ul>
    */
   private void repeated(String name, Name known, Caller caller, long number) {
     Site site = site(caller);
@@ -276,8 +296,9 @@ public final class Reads {
     if (phase == Phase.STARTED
         && !reload
         && known.readings.stream().noneMatch(one -> one.time == Time.BESIDE_START)) {
-      // Stop walking the stack for lookups of this name. That was needed only to learn whether a
-      // lookup that another thread made during startup is repeated, and no such lookup is left.
+      // Stop finding the caller of each lookup of this name, which needs a stack walk. The caller
+      // was needed only to see whether code that read the name on another thread during startup
+      // reads it again. No such code is left to check.
       known.examined = false;
     }
     if (dropped && known.changedAt > 0 && phase != Phase.UNKNOWN) {
@@ -335,9 +356,11 @@ public final class Reads {
   }
 
   /**
-   * Records a change, before lookups can see it.
+   * Records a configuration change, before Config lookups return its values. The caller of the next
+   * lookup of each changed property is then determined from the stack.
    *
-   * @param all whether to examine the next lookup of every name, not only of the changed ones,
+   * @param next the values after the change
+   * @param all whether to determine the caller for every known name, not only for the changed ones,
    *     because any value may refer to a changed property
    */
   public synchronized void changed(ConfigSnapshot next, Collection<String> changed, boolean all) {
@@ -406,10 +429,11 @@ public final class Reads {
   }
 
   /**
-   * Returns the code that read the property once, before the change numbered {@code since}.
-   * Includes code that read all properties under one of the name's prefixes, at a time when this
-   * property did not exist yet.
+   * Returns the code that read a property only once, and did so before a given configuration
+   * change. Includes code that read all properties under one of the name's prefixes, at a time when
+   * this property did not exist yet.
    *
+   * @param since the sequence number of that change, as returned by {@link #changedAt}
    * @param anyValue whether to include code that read the same value that is now in effect
    */
   public List<Reader> readersOf(String name, long since, boolean anyValue) {

@@ -38,10 +38,11 @@ public final class Site {
       WeakReference<Class<?>> type, String className, String method, boolean framework) {}
 
   /**
-   * What the call site's bytecode shows.
+   * What the bytecode of this call site shows about how it reads configuration.
    *
-   * @param lists whether the code iterates over the property names
-   * @param prefixes the constant prefixes by which it filters those names
+   * @param lists whether the code iterates over the Config's property names
+   * @param prefixes the string constants, such as {@code db.}, by which it filters those names
+   * @param lookups the Config lookups in the code
    */
   private record Code(boolean lists, List<String> prefixes, List<ClassFile.Lookup> lookups) {}
 
@@ -76,9 +77,10 @@ public final class Site {
     }
     String location = locationOf(type);
     String mainJar = System.getProperty("java.class.path", "").split(File.pathSeparator, 2)[0];
-    // The class is in a vendor's package. It is framework code if it is in the same directory as
-    // the MicroProfile Config API, or is not in a typical location of application code. In an
-    // uber-jar all classes share one directory, so the package name alone decides.
+    // The class is in a package of a runtime's vendor, such as io.quarkus, but so are the vendors'
+    // sample applications. It counts as framework code if it was loaded from the same directory as
+    // the MicroProfile Config API, or from a location that is not typical of application code. In
+    // an uber-jar all classes share one directory, so the package name alone decides.
     return directoryOf(location).equals(directoryOf(locationOf(Config.class)))
         || !(APPLICATION.matcher(location).matches()
             || (mainJar.endsWith(".jar") && location.endsWith("/" + new File(mainJar).getName())));
@@ -111,8 +113,9 @@ public final class Site {
   }
 
   /**
-   * Records that this call site has read a property once. Only the common prefix of such names is
-   * kept: after {@code db.pool.size} and {@code db.url}, it is {@code db.}.
+   * Records that this call site has made a one-time read of a property. The names are not stored,
+   * only the prefix that they all share: after {@code db.pool.size} and {@code db.url}, that is
+   * {@code db.}.
    */
   synchronized void hasRead(String name) {
     String prefix = commonPrefix.orElseGet(() -> name.substring(0, name.lastIndexOf('.') + 1));
@@ -134,8 +137,8 @@ public final class Site {
   }
 
   /**
-   * Returns whether this call site would have read the name had it existed, because the site has
-   * read all properties under one of the name's prefixes.
+   * Returns whether this call site would have read a property if it had existed at the time. For
+   * example, code that has read all properties under {@code db.} would have read {@code db.url}.
    */
   synchronized boolean wouldHaveRead(String name) {
     if (commonPrefix.isEmpty() || !code().lists()) {

@@ -33,20 +33,26 @@ public final class GeneratedConfig {
   private static final String ROOT_METHOD = "isMapped";
   private static final String NO_SEGMENT = "_";
 
-  /** A string in a class file: its tag, its length and its text. */
+  /**
+   * Matches a string in a class file's constant pool that could be a segment of a property name. It
+   * starts with the tag byte 1 and a two-byte length. Group 1 is the low byte of the length, and
+   * group 2 the text.
+   */
   private static final Pattern CONSTANT = Pattern.compile("(?s)\\x01\\x00(?=(.)([a-z0-9-]++))");
 
   private final Class<?> generated;
 
   /**
-   * The generated methods by name, with hyphens replaced by underscores: Quarkus 3.33 does that,
-   * and 3.20 does not.
+   * The methods of Quarkus's {@code io.quarkus.runtime.generated.Config}, by name. Hyphens in the
+   * names are replaced by underscores, because Quarkus 3.33 generates them that way and 3.20 does
+   * not.
    */
   private final Map<String, Method> methods = new HashMap<>();
 
   /**
-   * Loads the generated class. In dev mode and in tests, only the application's class loader has
-   * it.
+   * Loads {@code io.quarkus.runtime.generated.Config}, which Quarkus generates when it builds the
+   * application. It tries Quarkus's class loader first, and then the thread's context class loader:
+   * in dev mode and in tests, only the application's loader has the class.
    */
   public static GeneratedConfig of(ClassLoader ofQuarkus) throws ClassNotFoundException {
     try {
@@ -85,10 +91,10 @@ public final class GeneratedConfig {
   }
 
   /**
-   * Returns the property names of all Quarkus mappings, both build-time and run-time.
+   * Returns the property names of all Quarkus config mappings, both build-time and run-time.
    *
-   * @param whole selects the prefixes that are returned as {@code prefix.*} instead of being
-   *     expanded
+   * @param whole selects the prefixes whose properties are not listed one by one. Each such prefix
+   *     is returned as a single name of the form {@code prefix.*}
    */
   public List<String> names(Predicate<String> whole)
       throws IOException, ReflectiveOperationException {
@@ -128,7 +134,11 @@ public final class GeneratedConfig {
     }
   }
 
-  /** Returns every string constant that could be a name segment, plus a few false matches. */
+  /**
+   * Returns the candidates for the segments of Quarkus's property names, such as {@code http} and
+   * {@code port}. They are {@code *} and the string constants in the class file of
+   * {@code io.quarkus.runtime.generated.Config}, so a few are not really segments.
+   */
   private SortedSet<String> segments() throws IOException {
     try (InputStream file = generated.getResourceAsStream("Config.class")) {
       if (file == null) {

@@ -5,7 +5,10 @@ import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads the class loaders of Open Liberty and WildFly. */
+/**
+ * Gets information about deployed applications from the class loaders of Open Liberty and WildFly,
+ * by reflection.
+ */
 public final class ServerLoaders {
   private ServerLoaders() {}
 
@@ -13,7 +16,11 @@ public final class ServerLoaders {
     return loader.getClass().getName().startsWith("com.ibm.ws.classloading.");
   }
 
-  /** Returns the name of a module's loader, such as {@code WebModule:shop#front.war}, or "". */
+  /**
+   * Returns the key by which Open Liberty identifies a module's class loader, such as
+   * {@code WebModule:shop#front.war}. Returns an empty string if the loader has no key, or it
+   * cannot be read.
+   */
   public static String libertyKey(ClassLoader loader) {
     boolean hasKey =
         Stream.of(loader.getClass().getMethods()).anyMatch(one -> one.getName().equals("getKey"));

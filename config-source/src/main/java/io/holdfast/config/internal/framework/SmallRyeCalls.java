@@ -48,9 +48,9 @@ public final class SmallRyeCalls {
   }
 
   /**
-   * Returns whether a stack frame is a method such as {@code getValue(String, Class)}. This helps
-   * to detect array lookups: SmallRye's method calls {@code getConfigValue} directly only for an
-   * array type.
+   * Returns whether a stack frame is that of a method with the parameters {@code (String, Class)},
+   * such as SmallRye's {@code getValue}. Used to recognize the lookup of an array: only for an
+   * array type does {@code getValue} call {@code getConfigValue} directly.
    */
   private static boolean takesClass(StackWalker.StackFrame frame) {
     try {

@@ -101,8 +101,9 @@ public final class SmallRyeInterceptors {
       return interceptor.getClass().getName().equals("io.holdfast.config.internal.StoreInterceptor")
           || isOfPlatform(interceptor);
     }
-    // An application can create SmallRye's relocation interceptor too, so its class does not show
-    // who added it. Decide that from the function or map with which it renames properties.
+    // This is one of SmallRye's interceptors that rename properties. Both the runtime and the
+    // application can create those, so the class does not show who added it. Decide that from the
+    // function or map with which it renames properties.
     Object function = PrivateParts.read(interceptor, "mapping");
     for (Field captured : function.getClass().getDeclaredFields()) {
       if (captured.getType() == Map.class

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  */
 public record SmallRyeMappings(SmallRyeConfig config, Method build, Method all) {
   /**
-   * Returns the accessor for a Config; empty if this SmallRye release lacks the expected methods.
+   * Creates the object that reads and rebuilds the config mappings of this Config; empty if this
+   * SmallRye release lacks the non-public methods that it needs.
    */
   public static Optional<SmallRyeMappings> of(SmallRyeConfig config) {
     return PrivateParts.find(
@@ -59,7 +60,9 @@ public record SmallRyeMappings(SmallRyeConfig config, Method build, Method all) 
                 byPrefix.forEach(
                     (prefix, held) -> {
                       Object made = unwrapped(held);
-                      // A @ConfigProperties class is registered under a generated interface.
+                      // Report the instance's own class if it is not of the registered type.
+                      // SmallRye registers a @ConfigProperties class under an interface that it
+                      // generates.
                       action.accept(type.isInstance(made) ? type : made.getClass(), prefix);
                     }));
   }
@@ -71,7 +74,7 @@ public record SmallRyeMappings(SmallRyeConfig config, Method build, Method all) 
    * Builds a mapping instance from the current properties. Unknown properties are ignored, because
    * they may belong to a mapping with a longer prefix.
    */
-  @SuppressWarnings("removal") // Only the deprecated method exists in all supported releases.
+  @SuppressWarnings("removal") // Only the deprecated withMapping is in all SmallRye releases.
   public Made make(Class<?> type, String prefix) {
     SmallRyeConfigBuilder builder =
         new SmallRyeConfigBuilder()
@@ -145,7 +148,7 @@ public record SmallRyeMappings(SmallRyeConfig config, Method build, Method all) 
     return both;
   }
 
-  @SuppressWarnings("unchecked") // The cast matches the declared return type of both methods.
+  @SuppressWarnings("unchecked") // The SmallRye methods passed here are declared with this type.
   private Map<Class<?>, Map<String, Object>> call(Method method, Object... arguments) {
     try {
       return (Map<Class<?>, Map<String, Object>>) method.invoke(config, arguments);

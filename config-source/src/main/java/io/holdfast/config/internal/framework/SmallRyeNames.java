@@ -28,8 +28,10 @@ import org.eclipse.microprofile.config.Config;
  */
 public final class SmallRyeNames {
   /**
-   * The contents of SmallRye's name cache for one revision: one collection for each of its fields,
-   * in field order.
+   * The property names of one revision, in the form in which SmallRye Config caches them.
+   *
+   * @param collections the value of each field of SmallRye's cache object, in the order of the
+   *     fields
    */
   public record Names(List<Object> collections) {}
 
@@ -58,11 +60,13 @@ public final class SmallRyeNames {
   }
 
   /**
-   * Finds the property name cache of a Config; empty if it has none, or one with an unknown
-   * structure.
+   * Finds the property name cache of a SmallRye Config; empty if it has none, or one with an
+   * unknown structure.
    *
-   * @param ofThread returns the result of {@link #list} for the values that the calling thread sees
-   * @param invalidate is called when the application asks for the latest names
+   * @param ofThread supplies the property names of the revision that the calling thread sees, as
+   *     computed by {@link #list}
+   * @param invalidate makes that supplier compute the names again; called when the application asks
+   *     SmallRye for the latest names
    */
   public static Optional<SmallRyeNames> of(
       Config config, Supplier<Names> ofThread, Runnable invalidate) {
@@ -97,8 +101,9 @@ public final class SmallRyeNames {
   }
 
   /**
-   * Returns the object whose fields are the name collections: a record in newer SmallRye releases,
-   * or else the cache itself.
+   * Returns the object in whose fields SmallRye's cache keeps its collections of property names.
+   * Newer SmallRye releases keep them in a separate record, and older ones in the cache object
+   * itself.
    */
   private static Object holderOf(Object cache) throws ReflectiveOperationException {
     return PrivateParts.read(cache, "names") instanceof AtomicReference<?> newer
@@ -179,8 +184,10 @@ public final class SmallRyeNames {
   }
 
   /**
-   * A view of the property names that the calling thread sees. Older SmallRye releases clear and
-   * refill the set in place; here, clearing invalidates the cached names and adding does nothing.
+   * Replaces the set in which SmallRye caches property names, and shows each thread the names of
+   * the revision that it sees. Older SmallRye releases refresh their cache by clearing and
+   * refilling that set. So {@code clear} makes the names be computed again, and {@code add} does
+   * nothing.
    */
   private static final class NamesView extends AbstractSet<Object> {
     private final Supplier<Object> names;

@@ -71,8 +71,8 @@ public final class SmallRyeVersions {
    */
   public static boolean hasBackslashEscapes() {
     if (!Expressions.isEnabled()) {
-      // This thread has disabled expansion, so expanding a sample value would show nothing. Decide
-      // by the SmallRye version instead.
+      // Normally the escape rules are detected by expanding a sample value, as below. That does not
+      // work while this thread has disabled expression expansion, so go by the SmallRye version.
       return !IS_VERSION_3;
     }
     return PrivateParts.find(
@@ -108,8 +108,9 @@ public final class SmallRyeVersions {
   }
 
   /**
-   * Returns SmallRye Config 4's description of a mapping type. That version returns it in a set
-   * with those of the nested interfaces and supertypes.
+   * Returns the metadata object that SmallRye Config 4 has for a config mapping type. SmallRye
+   * returns a set that also has the metadata of nested interfaces and supertypes, so this method
+   * picks the one for the type itself.
    */
   private static Object generatedClassOf(Class<?> type) {
     Set<?> all = (Set<?>) call(ConfigMappingLoader.class, null, "getGeneratedConfigClasses", type);

@@ -5,11 +5,12 @@ import java.util.function.Predicate;
 import org.eclipse.microprofile.config.Config;
 
 /**
- * What a started application reads from one Config, and how. It is the input for the schema; an EAR
- * may have one for each module.
+ * Describes which properties a started application reads from one Config, and how. The
+ * application's schema is derived from it. An EAR may have one for each module.
  *
  * @param smallRye whether this library can use the classes of a recent SmallRye Config
- * @param ofLibraries what the beans and mappings of the runtime and of frameworks read
+ * @param usages the application's own injection points and config mappings
+ * @param ofLibraries the injection points and config mappings of the runtime and of frameworks
  * @param declaredSecret whether the Config treats a property as a secret
  * @param reportsUnknown whether an unknown name under the prefix of a mapping is an error
  */

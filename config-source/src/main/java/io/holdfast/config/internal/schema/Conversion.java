@@ -142,7 +142,8 @@ record Conversion(
     if (!runtime.provides(converter)) {
       return OF_QUARKUS.getOrDefault(name, ValueType.UNCHECKED);
     }
-    // Older Quarkus releases have no converter class for this type, so match it by name.
+    // Recognize Quarkus's type for log category levels by its own name. Its other types are
+    // recognized by their converter class, but older releases have none for this one.
     if (type.getName().equals(QUARKUS + "logging.InheritableLevel")) {
       return ValueType.CATEGORY_LOG_LEVEL;
     }

@@ -5,10 +5,12 @@ import java.lang.reflect.Type;
 import java.util.Optional;
 
 /**
- * One declaration through which the code reads a property.
+ * One place where code declares that it reads a property, such as an injected field or a method of
+ * a config mapping.
  *
+ * @param place the property's name, and flags such as whether it is a list or optional
  * @param element the type that the value, or each element of a list, is converted to
- * @param declared the type in the code
+ * @param declared the type as written in the code, such as {@code List<Integer>}
  * @param annotated the declared type with its constraint annotations, for a member of a mapping or
  *     a {@code @ConfigProperties} class
  * @param converter the converter that the code specifies instead of the Config's

@@ -87,8 +87,9 @@ final class Declarations {
   }
 
   private void addClass(Usage.Group group) {
-    // With a recent SmallRye, there is no need to find the fields whose initial value is their
-    // default: SmallRye already lists those values in its config source of defaults.
+    // A field's initial value, as in "int size = 10", serves as the property's default. Such fields
+    // need not be found with a recent SmallRye Config, which already lists their values in its
+    // config source of defaults.
     Set<Field> initialized = smallRye ? Set.of() : initialized(group.type());
     PropertyPath root =
         PropertyPath.of(group.prefix(), group)

@@ -98,8 +98,9 @@ final class HelidonMetadata {
   }
 
   /**
-   * Returns whether Helidon reads the settings under a prefix. A feature that is configured under
-   * {@code server.features} ignores its own prefix.
+   * Returns whether Helidon reads the settings under a top-level prefix, such as {@code server}. It
+   * does not if the CDI extension for that prefix is absent, or if the application configures the
+   * same feature under {@code server.features} instead.
    */
   private boolean isRead(String prefix, Config config) {
     return READERS.containsKey(prefix)

@@ -21,7 +21,11 @@ final class Interceptors {
 
   private Interceptors() {}
 
-  /** Why a value may reach the application changed, or under another name; empty if it cannot. */
+  /**
+   * Returns why the application may get something other than what the store expects from a stored
+   * property, for example because a custom interceptor can change or rename it. Empty if there is
+   * no such reason.
+   */
   static Optional<String> deviation(Config config) {
     return switch (Implementation.of(config)) {
       case SMALLRYE -> ofSmallRye(config);

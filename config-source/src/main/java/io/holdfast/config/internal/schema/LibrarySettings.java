@@ -58,9 +58,10 @@ final class LibrarySettings {
   }
 
   /**
-   * Returns how the store checks the value of a library's setting. Without a recent SmallRye
-   * Config, lists and values that may be blank are not checked, because a {@link Setting} cannot
-   * describe how the runtime parses them.
+   * Returns how the store must parse a library's setting to check its value. On runtimes without a
+   * recent SmallRye Config, two kinds are left unchecked: lists, and on Payara also characters and
+   * optional numbers, which may be blank. A {@link Setting} cannot describe how those runtimes
+   * parse them.
    */
   private static Conversion conversion(Declaration declared, Application application) {
     Conversion found = Conversion.of(declared, application.config());
@@ -84,7 +85,8 @@ final class LibrarySettings {
     if (conversion.list()) {
       traits.add(Trait.LIST);
     }
-    // Releases of SmallRye Config differ in whether they skip an empty entry of a map.
+    // Also allow an empty value for a map entry (a name that ends with *), because some releases of
+    // SmallRye Config skip such an entry.
     if (declared.isOptional() || conversion.acceptsEmpty() || name.endsWith("*")) {
       traits.add(Trait.MAY_BE_EMPTY);
     }

@@ -31,9 +31,9 @@ final class MappingDeclarations {
 
   /**
    * Whether the config mapping belongs to the runtime, such as Quarkus, rather than to the
-   * application. Maps with {@code @WithUnnamedKey} or {@code @WithKeys} are checked only in the
-   * runtime's mappings. In such a map, a name segment may be either a map key or a fixed name, and
-   * only for the runtime's settings does the store try the fixed names first.
+   * application. This matters for maps with {@code @WithUnnamedKey} or {@code @WithKeys}, where a
+   * segment of a property name may be either a map key or a fixed name. The store can tell them
+   * apart only for the runtime's settings, so such maps of the application are left unchecked.
    */
   private final boolean ofRuntime;
 
@@ -93,7 +93,8 @@ final class MappingDeclarations {
   }
 
   private static UnaryOperator<String> naming(ConfigMapping mapping) {
-    // Older releases of SmallRye Config do not have this annotation attribute.
+    // Older releases of SmallRye Config lack @ConfigMapping's beanStyleGetters attribute, so check
+    // that it exists before reading it.
     boolean getters =
         Stream.of(ConfigMapping.class.getMethods())
                 .anyMatch(method -> method.getName().equals("beanStyleGetters"))
@@ -161,15 +162,17 @@ final class MappingDeclarations {
       add(value, entries.member(key.contains(".") ? '"' + key + '"' : key), naming);
     }
     if (keys.isEmpty()) {
-      // With @WithKeys or @WithUnnamedKey, the next name segment may not be a map key, so the
-      // entries are left unchecked.
+      // Normally, the name segment after the map's name is a map key, and can be anything. That is
+      // not certain with @WithKeys, or with @WithUnnamedKey in an application's mapping. The map's
+      // entries are then left unchecked.
       boolean anyKey = !listed && (ofRuntime || !map.hasKeyUnnamed());
       add(value, anyKey ? entries.mapEntry() : entries.mapEntry().unknown(), naming);
     }
   }
 
   /**
-   * Returns the keys that a map's provider lists; empty if that fails, which leaves all entries
+   * Returns a map's keys by calling the supplier class that its {@code @WithKeys} annotation names.
+   * Returns an empty list if that class cannot be instantiated; the map's entries then stay
    * unchecked.
    */
   private static List<String> keysOf(MapProperty map) {

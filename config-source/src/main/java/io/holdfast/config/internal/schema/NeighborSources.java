@@ -123,11 +123,11 @@ final class NeighborSources {
   }
 
   /**
-   * Returns only the sources that are the same wherever the application is deployed: its
-   * configuration files and default values.
+   * Returns the sources to use for a schema file. These are only the ones that are the same
+   * wherever the application is deployed: its configuration files and default values.
    *
    * @param profiles the profiles that the schema is for
-   * @param active the profiles whose files the Config has loaded
+   * @param active the profiles that are active in this process, whose files the Config has loaded
    */
   static NeighborSources ofFiles(Config config, List<String> profiles, List<String> active) {
     List<String> leftOut = active.stream().filter(one -> !profiles.contains(one)).toList();
@@ -138,8 +138,9 @@ final class NeighborSources {
             .toList();
     boolean unloadedFiles =
         profiles.stream().filter(one -> !active.contains(one)).anyMatch(NeighborSources::hasFile);
-    // Only SmallRye keeps each profile's file in a separate source. Other runtimes merge the files,
-    // so the values of an unwanted profile cannot be left out.
+    // Check whether the Config has values from the file of a profile that the schema is not for.
+    // With SmallRye, each profile's file is a separate source, which was filtered out above. Other
+    // runtimes merge the files into one source, so those values cannot be left out.
     boolean mergedFiles =
         Implementation.of(config) != Implementation.SMALLRYE
             && leftOut.stream().anyMatch(NeighborSources::hasFile);
@@ -184,7 +185,8 @@ final class NeighborSources {
     for (ConfigSource source : sources) {
       Set<String> own = source.getPropertyNames();
       for (String name : own) {
-        // SmallRye also lists each environment variable with dots for its underscores.
+        // SmallRye lists an environment variable twice, for example as DB_URL and as db.url. Detect
+        // the second form, so that it can be skipped.
         String variable = name.replaceAll("[^A-Za-z0-9]", "_").toUpperCase(Locale.ROOT);
         boolean derived =
             isEnvironment(source)
@@ -223,9 +225,10 @@ final class NeighborSources {
 
   /**
    * Returns the value that a property has if the store does not set it: that of a lower-priority
-   * source, or else the default in the code.
+   * source, or else the default in the code. The result is {@code Fallback.UNKNOWN} if there may be
+   * a value that the schema cannot state.
    *
-   * @param allListed whether every source lists all of its property names
+   * @param allListed whether {@code getPropertyNames} of every config source is complete
    */
   Fallback fallback(Declaration declared, boolean allListed) {
     String name = declared.name();
@@ -281,9 +284,11 @@ final class NeighborSources {
   }
 
   /**
-   * Returns whether a source sets a property that matches a pattern such as {@code servers.*.port},
-   * but in a spelling that the store's check would not match, such as a quoted key. The check
-   * matches only plain dotted names and their environment variables.
+   * Returns whether another config source sets a matching property under a name that the store
+   * would not recognize when it checks the schema. The store recognizes only plain dotted names and
+   * their environment variables, and not, for example, {@code servers."a.b".port}.
+   *
+   * @param wildcards the pattern to match, such as {@code servers.*.port}
    */
   boolean hasUnusualMatch(String wildcards) {
     String variable = wildcards.replaceAll("[^A-Za-z0-9*]", "_").toUpperCase(Locale.ROOT);
@@ -352,8 +357,9 @@ final class NeighborSources {
   }
 
   /**
-   * Returns why fallback values are unknown, so that no property can be marked as required; empty
-   * if they are known.
+   * Returns why it is not known which properties get a value from a source other than the store;
+   * empty if that is known. Without that knowledge, the schema cannot mark any property as
+   * required.
    */
   Optional<String> whyValuesAreHidden() {
     return Optional.of(
@@ -364,9 +370,11 @@ final class NeighborSources {
   }
 
   /**
-   * Returns why a config source may have properties that {@code getPropertyNames} does not list;
-   * empty if all lists seem complete. Tests this by looking up the application's {@code declared}
-   * properties in each source.
+   * Returns why one of the other config sources may have properties that its
+   * {@code getPropertyNames} does not list; empty if all seem to list everything.
+   *
+   * @param declared the names of the properties that the application reads. They are looked up in
+   *     each source, to see whether it has a value for a name that it does not list
    */
   Optional<String> whyNamesAreMissing(Collection<String> declared) {
     if (deployed && hidesValues) {
@@ -398,8 +406,9 @@ final class NeighborSources {
   }
 
   /**
-   * Returns why the property names in the lower-priority sources are not all known, even if each
-   * source lists its names; empty if they are known.
+   * Returns why the schema cannot list all properties that sources with a lower priority than the
+   * store define; empty if it can. For example, a schema file is written before the deployment's
+   * environment variables are known.
    */
   Optional<String> whyProvidedAreUnknown() {
     if (!deployed) {
@@ -410,8 +419,11 @@ final class NeighborSources {
   }
 
   /**
-   * Returns the property names in the sources that have a higher ordinal than the Holdfast source.
+   * Returns the names of the properties that override the store, because a source with a higher
+   * ordinal has them.
    *
+   * @param declared the properties that the application reads. They are looked up one by one, in
+   *     case a source has them without listing them
    * @param isChecked selects which of the runtime's settings, such as {@code quarkus.*}, to
    *     include. The runtime adds some during startup, so including all would make the schema
    *     differ between instances
@@ -424,8 +436,9 @@ final class NeighborSources {
   }
 
   /**
-   * Returns the property names in the sources that have a lower ordinal than the Holdfast source,
-   * without the runtime's own settings.
+   * Returns the names of the properties that have a value even if the store does not set them,
+   * because a source with a lower ordinal does. Settings of the runtime, such as {@code quarkus.*},
+   * are left out.
    *
    * @param defaults the properties of config mappings that have a default value, which are included
    *     too

@@ -155,9 +155,9 @@ final class QuarkusMappings {
       }
     }
     if (inGroups.contains(setting)) {
-      // Quarkus reads a setting in an optional group, a map or a list only if the setting's own
-      // name is among the Config's property names. A value under an alias therefore has an effect
-      // only if an interceptor renames the alias to that name. Drop the other aliases.
+      // This setting is inside an optional interface, a map or a list. Quarkus reads it only if its
+      // own name is among the Config's property names. A value under an alias (another name for the
+      // setting) thus works only if an interceptor renames it to that name. Drop the other aliases.
       names.removeIf(
           name ->
               !name.equals(setting)

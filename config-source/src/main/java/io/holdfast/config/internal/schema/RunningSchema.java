@@ -11,7 +11,8 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 /**
  * Derives the schema that a running MicroProfile application publishes.
  *
- * @param store the config source of the store that it is published to
+ * @param described supplies what the application reads, with one element for each of its Configs
+ * @param store the config source of the store that the schema is published to
  */
 public record RunningSchema(Supplier<List<Application>> described, ConfigSource store)
     implements SchemaPublisher.Derivation {

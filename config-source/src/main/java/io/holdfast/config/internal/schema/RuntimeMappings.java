@@ -25,7 +25,10 @@ public final class RuntimeMappings {
     this.config = config;
   }
 
-  /** Whether a mapping has this property, also as an entry of a map or an element of a list. */
+  /**
+   * Returns whether a config mapping of Quarkus or an extension declares this property. Entries of
+   * a declared map and elements of a declared list count too.
+   */
   public boolean declares(String name) {
     return find(name).isPresent();
   }

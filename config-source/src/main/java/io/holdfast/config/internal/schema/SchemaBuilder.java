@@ -252,11 +252,13 @@ final class SchemaBuilder {
   }
 
   /**
-   * Returns schema entries for the settings that the runtime reads only at startup, but that the
-   * application also injects with live updates. Each gets two entries, one that requires a restart
-   * and one that does not, because a change reaches the application at once, but the runtime only
-   * after a restart. Settings with aliases are skipped: an entry for one name would stop the store
-   * from checking the aliases.
+   * Returns schema entries for the runtime's settings, such as {@code quarkus.http.port}, that the
+   * application also injects into its own beans. A change of such a setting reaches the beans at
+   * once, but the runtime only after a restart. So each gets two entries: one that requires a
+   * restart, and one that does not.
+   *
+   * <p>Settings that have aliases are skipped, because an entry for one of their names would stop
+   * the store from checking the other names.
    */
   private Stream<PropertySchema> injectedSettings(RuntimeSchema runtime) {
     return application.usages().stream()
@@ -272,8 +274,11 @@ final class SchemaBuilder {
   }
 
   /**
-   * Returns the names that higher-priority sources override. Overriding one name of a setting
-   * overrides all its aliases.
+   * Returns the names of the properties whose stored value has no effect, because a higher-priority
+   * config source sets them. If a runtime setting has several names (aliases) and one of them is
+   * overridden, all are returned.
+   *
+   * @param reasons collects why the store does not check these properties
    */
   private List<String> overridden(
       List<Setting> settings, RuntimeSchema runtime, Unchecked reasons) {
@@ -412,8 +417,8 @@ final class SchemaBuilder {
       return traits;
     }
     boolean payara = implementation == Implementation.PAYARA;
-    // An empty value is allowed if there is a default, which the runtime then uses. Payara also
-    // falls back to lower-priority sources.
+    // Allow an empty stored value if the property has a default, because the runtime then uses the
+    // default. On Payara, a value in a lower-priority source has the same effect.
     if (declared.is(Flag.NOT_REQUIRED)
         || (payara && fallback.exists())
         || declared
@@ -446,8 +451,9 @@ final class SchemaBuilder {
   }
 
   /**
-   * Returns whether this declares the entries of an injected map that another source sets as one
-   * value, as in {@code a=1;b=2}. The per-entry properties are then ignored.
+   * Returns whether a declaration stands for the entries of an injected map, such as
+   * {@code limits.*}, although another config source sets the whole map as one value, as in
+   * {@code limits=a=1;b=2}. The runtime then ignores properties for single entries.
    */
   private boolean isPartOfInlineMap(Declaration declared) {
     String name = declared.name();
@@ -464,7 +470,8 @@ final class SchemaBuilder {
       return List.of();
     }
     AnnotatedType member = declared.annotated().orElseThrow();
-    // A converter may trim a text before it is validated.
+    // Leave the constraints of a string with a custom converter unchecked. They apply to the
+    // converter's result, which may differ from the stored text, for example by trimming.
     if (type == ValueType.STRING && declared.converter().isPresent()) {
       unchecked.add("the constraints of", declared.name(), "they apply to the converted text");
       return List.of();

@@ -221,8 +221,8 @@ public class ConnectionExtension implements BuildCompatibleExtension {
    * Adds the bean for a lock, election or service type. A class gets the {@code Singleton} scope,
    * because a final class cannot have the client proxy that a normal scope needs.
    */
-  @SuppressWarnings("unchecked") // The cast is safe, because the creator returns the type that its
-  // parameter names.
+  @SuppressWarnings("unchecked") // The cast is safe: RecipeCreator returns an instance of the class
+  // that is passed to it with withParam.
   private static void addRecipe(SyntheticComponents components, Class<?> type) {
     components
         .addBean((Class<Object>) type)

@@ -88,9 +88,10 @@ record ConnectionSettings(Config config, String name) {
   }
 
   /**
-   * Returns the connection settings for locks, elections and services: the ConfigSource's, or else
-   * those of {@code holdfast.url}. Empty if the ConfigSource is configured but disabled, as in a
-   * test.
+   * Returns the connection settings for locks, elections and services. These are the settings of
+   * Holdfast's MicroProfile ConfigSource, or, if the application has none, those of the default
+   * connection ({@code holdfast.url}). Empty if neither is configured, or if the ConfigSource is
+   * configured but disabled, as in a test.
    */
   Optional<SharedSettings> forCoordination() {
     return shared()
@@ -155,7 +156,8 @@ record ConnectionSettings(Config config, String name) {
    * Lets the connection save discovered service instances in the ConfigSource's local cache, if the
    * ConfigSource offers one.
    */
-  @SuppressWarnings("unchecked") // The ConfigSource offers its cache only through JDK interfaces.
+  @SuppressWarnings("unchecked") // The ConfigSource exposes its cache only as a Function and a
+  // BiConsumer, whose type arguments cannot be checked at run time.
   void shareCacheWith(Connection connection) {
     Object source = mainSource().orElse(null);
     if (source instanceof Function<?, ?> reader && source instanceof BiConsumer<?, ?> writer) {
@@ -192,7 +194,10 @@ record ConnectionSettings(Config config, String name) {
     }
   }
 
-  /** Returns a property's raw value, before its expressions are expanded. */
+  /**
+   * Returns a property's raw value, with its {@code ${...}} expressions not expanded; empty if it
+   * is not set.
+   */
   private Optional<String> written(String key) {
     try {
       return Optional.ofNullable(config.getConfigValue(key).getRawValue());
@@ -212,7 +217,8 @@ record ConnectionSettings(Config config, String name) {
     String start = key("");
     for (String given : config.getPropertyNames()) {
       String setting = given.startsWith(start) ? given.substring(start.length()) : "";
-      // A name with another dot belongs to something else, such as a named connection.
+      // Skip names with a further dot after this connection's prefix. For the prefix "holdfast.",
+      // for example, holdfast.orders.url belongs to the connection named "orders".
       if (!setting.isEmpty() && setting.indexOf('.') < 0 && !isKnown(setting)) {
         unknown.add(given);
       }
