@@ -162,9 +162,9 @@ final class BarrierSlot implements Stay {
   public boolean leave(Duration timeout) throws InterruptedException, TimeoutException {
     long endNanos = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
     if (!left) {
-      // If a participant has replaced a dead one since this one entered, it has rewritten the
-      // "ready" key. Use that key's revision, so that this participant also waits for the
-      // replacement to leave.
+      // This participant waits for all others that arrived before roundRevision. A participant that
+      // arrives late, to replace a dead one, rewrites the barrier's "ready" key. Take the revision
+      // of that write if it is newer, so that the latecomer is waited for too.
       roundRevision = Math.max(enteredRevision, opened().map(KeyValue::modRevision).orElse(0L));
       giveUp();
     }

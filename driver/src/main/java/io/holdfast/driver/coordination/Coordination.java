@@ -92,7 +92,8 @@ public final class Coordination implements AutoCloseable {
   }
 
   /**
-   * Returns the prefix, with a final slash, that the instances may read and write. Keep your own
+   * Returns the key prefix that the instances of this application and profile may read and write,
+   * such as {@code holdfast/coordination/config/shop,prod/}. It ends with a slash. Keep your own
    * keys under {@code prefix() + "data/"}.
    */
   public String prefix() {

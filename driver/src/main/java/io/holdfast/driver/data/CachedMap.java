@@ -163,8 +163,9 @@ public final class CachedMap<K, V> implements AutoCloseable {
       gone.removeIf(listed::contains);
       gone.forEach(this::removed);
       if (freshness.revision() == 0) {
-        // This is the initial load of the map, so there is no listener to notify of entries that
-        // could not be decoded. Their exceptions remain available through unusable().
+        // This is the map's initial load, so no listener is registered yet. Discard the pending
+        // notifications about entries that could not be decoded. Their exceptions remain available
+        // through unusable().
         refused.clear();
       }
       freshness.restarted(resync.revision());

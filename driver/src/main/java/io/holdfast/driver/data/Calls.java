@@ -32,7 +32,13 @@ final class Calls {
     }
   }
 
-  /** Returns the exception for a caller that waits on a watch that has ended. */
+  /**
+   * Creates the exception to throw when a caller waits for updates from a watch that has ended.
+   *
+   * @param owner names the user of the watch in the message, such as "a consumer of the queue
+   *     jobs/"
+   * @param cause the failure that ended the watch; empty if it was closed
+   */
   static HoldfastException ended(String owner, Optional<Throwable> cause) {
     String message = owner + " is no longer updated: ";
     if (cause.isEmpty()) {

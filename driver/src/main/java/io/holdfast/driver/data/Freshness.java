@@ -42,8 +42,8 @@ final class Freshness {
   }
 
   /**
-   * Sets the revision after the watch has read all keys of its range. The revision may decrease if
-   * the store was replaced.
+   * Records that the cached copy was loaded in full, as of the given store revision. That revision
+   * may be lower than the previous one if the store was replaced.
    */
   void restarted(long newRevision) {
     change(

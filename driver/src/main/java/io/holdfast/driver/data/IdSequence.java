@@ -16,7 +16,12 @@ import java.util.concurrent.locks.ReentrantLock;
  * that were reserved after that backup.
  */
 public final class IdSequence {
-  /** A reserved block of IDs that ends with {@code last}. */
+  /**
+   * A block of IDs that this sequence has reserved in the store.
+   *
+   * @param previous the ID that was handed out last; incrementing it gives the next one
+   * @param last the highest ID of the block
+   */
   private record Block(AtomicLong previous, long last) {}
 
   private final Connection connection;

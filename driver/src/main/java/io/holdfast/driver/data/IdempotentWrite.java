@@ -92,11 +92,13 @@ final class IdempotentWrite {
   }
 
   /**
-   * Performs a write if the key {@code fence} is unchanged and the key {@code missing} does not
-   * exist. Each retry rewrites {@code fence}, so that a delayed earlier attempt cannot take effect
-   * afterwards.
+   * Performs a transactional write on two conditions: one key is unchanged, and another does not
+   * exist. Each retry rewrites the first key, which changes its revision. A delayed earlier attempt
+   * then fails its condition, and cannot take effect afterwards.
    *
-   * @param seen the state of whichever of the two keys the write modifies
+   * @param seen the observed state of whichever of the two keys the write modifies
+   * @param fence the key that must be unchanged, as it was read
+   * @param missing the key that must not exist
    */
   Outcome applyFenced(Seen seen, KeyValue fence, Bytes missing, Operation... write) {
     Compare further = seen.key().equals(missing) ? unchanged(fence) : Compare.missing(missing);
@@ -157,9 +159,14 @@ final class IdempotentWrite {
   }
 
   /**
-   * Finds out whether an earlier attempt of this write, whose response was lost, took effect.
-   * Returns the revision of that attempt, which is recognized by the random {@code signature} that
-   * it stored; empty if there is none.
+   * Returns the revision at which an earlier attempt of a write took effect although its response
+   * was lost; empty if no attempt did. Every write also stores a random signature in a separate
+   * key, which shows who wrote a revision.
+   *
+   * @param seen the state of the target key before the write
+   * @param now the current state of the target key
+   * @param lastSignature the current state of the key that holds the signature
+   * @param signature the signature of the write to look for
    */
   private OptionalLong find(Seen seen, Seen now, Seen lastSignature, Bytes signature) {
     if (isSigned(lastSignature, signature)) {
@@ -169,8 +176,9 @@ final class IdempotentWrite {
       return OptionalLong.empty();
     }
     if (seen.stored().isEmpty()) {
-      // The key was missing before the write. Check the revision that created the current key
-      // first: the search below could miss it if other clients created and deleted the key earlier.
+      // The key did not exist before this write, so check first whether this write created it. The
+      // binary search below could miss that revision if other clients had created and deleted the
+      // key in between.
       long created = now.stored().orElseThrow().createRevision();
       if (isSignedAt(created, signature)) {
         return OptionalLong.of(created);

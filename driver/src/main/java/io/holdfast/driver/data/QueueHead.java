@@ -141,7 +141,8 @@ final class QueueHead<T> {
   }
 
   /**
-   * Tries the available elements in order, and returns the first success; empty if none is left.
+   * Applies a function that tries to remove or reserve an element to each unreserved element of the
+   * queue, in order. Returns its first non-empty result; empty if no unreserved element is left.
    */
   private <R> Optional<R> first(Function<Candidate, Optional<R>> attempt) {
     Threads.checkMayBlock(connection);

@@ -46,7 +46,7 @@ final class QueueSignal implements WatchListener, AutoCloseable {
     return true;
   }
 
-  /** Signals after a delay, so that the consumer tries again. */
+  /** Wakes the waiting consumer after a delay, so that it tries again to take an element. */
   void ringAfter(long millis) {
     Threads.later(millis, rings::release);
   }

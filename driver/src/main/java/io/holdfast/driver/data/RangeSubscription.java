@@ -23,8 +23,8 @@ final class RangeSubscription extends FlowSubscription<KeyValue> {
 
   private final Connection connection;
   private final RangeRequest request;
-  // The read position. Accessed by the fetching thread or the response callback, never both at
-  // once.
+  // The part of the requested key range that has not been read yet. This field and those below are
+  // accessed by the thread that sends a read or by its response callback, never by both at once.
   private KeyRange rest;
   private long revision;
   private long left;

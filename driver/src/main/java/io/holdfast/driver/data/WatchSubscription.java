@@ -23,7 +23,10 @@ final class WatchSubscription extends FlowSubscription<WatchNotice> {
   private final Connection connection;
   private final WatchRequest request;
 
-  /** The current watch, from just before it is opened until its last callback. */
+  /**
+   * The listener of the current watch, or null if there is no watch. It is set just before the
+   * watch is opened, and stays set until the watch's last callback.
+   */
   private volatile Part part;
 
   private volatile long nextRevision;
@@ -47,8 +50,8 @@ final class WatchSubscription extends FlowSubscription<WatchNotice> {
     Part next = new Part();
     part = next;
     if (nextRevision <= Math.max(1, request.fromRevision())) {
-      // This is the first watch, or the earlier ones have not got past the requested start
-      // revision. There is nothing to resume, so send the subscriber's original request.
+      // No watch of this subscription has advanced beyond the revision that the subscriber asked to
+      // start from. There is no position to resume at, so send the subscriber's original request.
       next.open(request);
     } else {
       resume(next);
@@ -120,7 +123,9 @@ final class WatchSubscription extends FlowSubscription<WatchNotice> {
       }
     }
 
-    /** Closes the watch, or does so as soon as it has been opened. */
+    /**
+     * Closes this listener's watch. If the watch is still being opened, it is closed afterwards.
+     */
     void pause() {
       paused = true;
       watch.thenAccept(Watch::close);

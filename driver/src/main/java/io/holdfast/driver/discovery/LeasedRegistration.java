@@ -59,7 +59,10 @@ final class LeasedRegistration implements Registration {
   private long ownRevision;
   private long othersRevision;
 
-  /** The mod revision that the key must have for the next write; 0 if the key is missing. */
+  /**
+   * The mod revision that the service instance's key is expected to have; 0 if the key is missing.
+   * The next write of the key is conditional on it.
+   */
   private long expectedRevision;
 
   /**
@@ -232,8 +235,9 @@ final class LeasedRegistration implements Registration {
       }
       formerLeaseId = lease.get().id();
       lease = Optional.empty();
-      // The key is deleted with its lease, so treat this registration's last write as overwritten.
-      // The key is then written again with a new lease.
+      // The store deletes the service instance's key with its lease. Record that like a change by
+      // another client (othersRevision) that supersedes this registration's last write
+      // (ownRevision). The key is then written again with a new lease.
       othersRevision = Math.max(othersRevision, ownRevision);
       calls.notListed(
           new HoldfastException(

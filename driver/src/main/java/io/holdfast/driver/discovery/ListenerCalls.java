@@ -11,7 +11,10 @@ final class ListenerCalls {
 
   private final RegistrationListener listener;
 
-  /** The pending notifications: the reason why the instance is not listed, or empty if it is. */
+  /**
+   * The notifications that the listener has yet to receive. An empty element means that the service
+   * instance is now listed. An exception means that it is not listed, and says why.
+   */
   private final Queue<Optional<HoldfastException>> changes = new ArrayDeque<>();
 
   private Optional<Boolean> lastListed = Optional.empty();

@@ -136,8 +136,9 @@ final class WatchedServiceList implements ServiceList {
     private final Map<Bytes, ServiceInstance> found = new TreeMap<>();
 
     /**
-     * The keys that have not been rewritten since a long outage. If one is deleted within a lease
-     * TTL of reconnecting, its instance stays listed until that time is over.
+     * The keys of the service instances that have not registered again since the store came back
+     * from a long outage. If such a key is deleted within one lease TTL of reconnecting, the
+     * instance stays in the list until that TTL is over.
      */
     private final Set<Bytes> unconfirmed = new HashSet<>();
 

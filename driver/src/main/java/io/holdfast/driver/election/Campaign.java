@@ -31,12 +31,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /**
- * One candidate's attempt to become the leader. It adds its key to the queue of candidates and
- * waits for the deletion of the preceding key. If its key is lost, it rejoins at the end.
+ * One candidate's attempt to become the leader. The candidate adds its key to the queue of
+ * candidates, and waits for the deletion of the preceding key. If its own key is lost, it rejoins
+ * at the end.
  *
  * <p>Until the first lease is granted, any failure ends the campaign, so that the caller learns
- * that the store is unreachable. After that, connection failures are retried. Requests that the
- * store rejects are retried only once the candidate has had to wait.
+ * that the store is unreachable. After that, connection failures are retried. Authentication and
+ * permission errors are retried only if the candidate has already waited behind another one.
  */
 final class Campaign {
 
@@ -317,8 +318,9 @@ final class Campaign {
       Optional<HeldTerm> held;
       synchronized (Campaign.this) {
         if (lease == null) {
-          // The lease was lost before granted() ran. Nothing to do: the store will reject the write
-          // of the candidate's key, and the candidate then rejoins.
+          // The lease was lost before the callback that stores it in this object had run. Nothing
+          // to do: the store will refuse to write the candidate's key with that lease, and the
+          // candidate then rejoins the election with a new one.
           return;
         }
         held = term;

@@ -61,8 +61,8 @@ final class CandidateLoop implements Candidacy {
       try {
         failures = round() ? 0 : failures + 1;
         if (isClosing()) {
-          // Check for close() before sleeping: its interrupt may have been cleared together with
-          // the one that stopped the leader's task.
+          // Do not rely on close() to interrupt the sleep below. The thread's interrupt flag is
+          // cleared after the leader's task ends, which may also clear an interrupt from close().
           return;
         }
         long pauseSeconds = ROUND_MIN_SECONDS << Math.min(failures, DOUBLINGS_MAX);

@@ -84,9 +84,12 @@ public final class Election {
   }
 
   /**
-   * Campaigns and waits until elected, on behalf of a {@link Candidacy}. Unlike with the public
-   * methods, the term is not closed automatically at shutdown: the candidacy itself resigns once
-   * the application's task has returned.
+   * Campaigns and waits until elected, on behalf of a {@link Candidacy}. The public methods end the
+   * returned term automatically at shutdown. This one does not, because the candidacy itself
+   * resigns once the application's task has returned.
+   *
+   * @param formerKey the candidate's key from its previous term, if any; it is deleted when the new
+   *     key is written
    */
   Term campaign(String proclamation, Optional<Bytes> formerKey) throws InterruptedException {
     return await(newCampaign(proclamation, formerKey).start());

@@ -25,7 +25,10 @@ final class Clusters {
     choosing = true;
   }
 
-  /** Notes the cluster ID in a response; a proxy may send 0. */
+  /**
+   * Records the cluster ID that an endpoint has sent in a response. Ignores the ID 0, which a proxy
+   * may send.
+   */
   void note(Endpoint endpoint, long id) {
     if (id != 0 && idOf(endpoint) != id) {
       learn(endpoint, id);

@@ -93,7 +93,9 @@ final class KeyTraces {
     return traces[TRACE * number];
   }
 
-  /** Returns whether a key has the given mod revision and digest. */
+  /**
+   * Returns whether the key at index {@code number} has the given mod revision and content digest.
+   */
   boolean is(int number, long revision, long digest) {
     return traces[TRACE * number] == revision && traces[TRACE * number + 1] == digest;
   }
@@ -120,7 +122,11 @@ final class KeyTraces {
     return true;
   }
 
-  /** Like {@link #put}, but faster for a key that is probably new. The key may already exist. */
+  /**
+   * Adds or updates a key with its mod revision and content digest, like {@link #put}. It is faster
+   * for a key that is probably new, because it normally skips the hash table lookup. Returns false
+   * if there is no room for a new key.
+   */
   boolean putNew(Bytes key, long revision, long digest) {
     return isRoomFor(key) ? add(key, revision, digest) : put(key, revision, digest);
   }
@@ -169,7 +175,10 @@ final class KeyTraces {
     System.arraycopy(traces, TRACE * from, traces, TRACE * to, TRACE);
   }
 
-  /** Adds the keys that are not indexed yet to the table. For a duplicate, the later entry wins. */
+  /**
+   * Inserts the recently appended keys into the hash table. If such a key is already in the table,
+   * the existing entry gets the newer revision and digest, and the duplicate is dropped.
+   */
   private void index() {
     if (indexed == size) {
       return;
@@ -197,7 +206,10 @@ final class KeyTraces {
     size = indexed;
   }
 
-  /** Returns the hash of a range of {@code text}. */
+  /**
+   * Returns the hash of the key whose bytes lie from {@code begin} to {@code end}, exclusive, in
+   * the byte array that holds all keys.
+   */
   private int hash(int begin, int end) {
     long hash = (long) end - begin;
     for (int index = begin; index < end; index++) {
@@ -206,7 +218,11 @@ final class KeyTraces {
     return (int) (hash >>> 32);
   }
 
-  /** Returns the slot of the key that equals a range of {@code text}, or the free slot for it. */
+  /**
+   * Looks up a key in the hash table. Returns the slot that holds the key, or else the free slot
+   * where it belongs. The key's bytes lie from {@code begin} to {@code end}, exclusive, in the byte
+   * array that holds all keys.
+   */
   private int slot(int begin, int end, int hash) {
     int slot = hash & slots.length - 1;
     while (slots[slot] != 0 && !isAt(slots[slot] - 1, begin, end, hash)) {
@@ -254,7 +270,9 @@ final class KeyTraces {
     slots[free] = 0;
   }
 
-  /** Appends a key's bytes to {@code text}, and returns their start offset. */
+  /**
+   * Appends a key's bytes to the byte array that holds all keys, and returns their start offset.
+   */
   private int write(Bytes key) {
     int length = key.length();
     if (length > text.length - written) {
@@ -268,7 +286,10 @@ final class KeyTraces {
     return begin;
   }
 
-  /** Compacts {@code text} by dropping removed keys, and sizes it to twice the space needed. */
+  /**
+   * Reallocates the byte array that holds all keys, leaving out the bytes of removed keys. The new
+   * array is twice as large as the remaining keys plus {@code wanted} more bytes.
+   */
   private void moveTogether(int wanted) {
     long roomy = Math.max(TEXT_MIN, 2L * (alive + wanted));
     int room = (int) Math.min(ARRAY_MAX, roomy);

@@ -138,7 +138,8 @@ final class MemberConnection implements AutoCloseable {
           throw failed;
         }
         owner.forgetToken(token);
-        // Pause before the retry: this member may not have applied the new user or token yet.
+        // Pause before authenticating again. This member may lag behind the cluster, and not know a
+        // newly created user or token yet.
         pause(signIns);
       }
     }

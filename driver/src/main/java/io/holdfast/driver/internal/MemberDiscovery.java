@@ -153,7 +153,14 @@ final class MemberDiscovery {
                         listed -> askAll(token).thenApply(asked -> listed && isLeaderKnown())));
   }
 
-  /** Requests the member list from one member after another; completes with false if all fail. */
+  /**
+   * Requests the cluster's member list from one member after another, and updates the endpoints
+   * with the first response. Completes with false if no attempt succeeds. Completes with true at
+   * once if the connection property {@code followMembers} is off.
+   *
+   * @param token the authentication token, if any
+   * @param tries the maximum number of attempts
+   */
   private CompletableFuture<Boolean> askForMembers(Optional<String> token, int tries) {
     if (!caller.settings().followMembers()) {
       return CompletableFuture.completedFuture(true);
@@ -205,8 +212,9 @@ final class MemberDiscovery {
   private CompletableFuture<Void> askRole(
       Endpoint endpoint, Optional<String> token, long nowNanos) {
     boolean isAnybodyGood = caller.settings().targetServerType() == TargetServerType.ANY;
-    // With stickyHost, the client connects to only one member. Do not send a status request to an
-    // endpoint from the URL, because that would open another connection.
+    // With the property stickyHost, the client connects to only one member. If any member will do,
+    // skip the status request for an endpoint that the connection URL lists, because the request
+    // would open another connection.
     boolean trusted =
         caller.settings().isSticky() && caller.settings().endpoints().contains(endpoint.address());
     if (isAnybodyGood

@@ -21,8 +21,9 @@ final class MemberProbes {
   private static final System.Logger LOG = System.getLogger(MemberProbes.class.getName());
 
   /**
-   * The gRPC health check, which needs neither a user nor a quorum. Any response is enough, so both
-   * messages are empty.
+   * The standard gRPC health check method, which needs neither authentication nor a quorum. Any
+   * response shows that the member is alive, so its content is ignored. {@code StatusRequest}, an
+   * empty message, stands in for both the request and the response type.
    */
   private static final MethodDescriptor<StatusRequest, StatusRequest> HEALTH_CHECK =
       MaintenanceGrpc.getStatusMethod().toBuilder(
@@ -87,7 +88,10 @@ final class MemberProbes {
             });
   }
 
-  /** Periodically moves back to this client's preferred member, until the connection is closed. */
+  /**
+   * Periodically checks whether the connection has failed over from the member that it prefers, and
+   * if so tries to move it back. The checks continue until the connection is closed.
+   */
   void rebalanceEvery(long periodNanos) {
     after(
         policy.rebalancePauseNanos(periodNanos),
@@ -100,8 +104,10 @@ final class MemberProbes {
   }
 
   /**
-   * Switches to the target member once it has served a linearizable request. The current member
-   * stays in use until then.
+   * Sends a linearizable test request to the member {@code target}, and switches the connection to
+   * that member if the request succeeds. The current member stays in use until then.
+   *
+   * @param maySignIn whether to authenticate again and retry once if the token is rejected
    */
   private void moveIfItServes(Endpoint target, boolean maySignIn) {
     CompletableFuture<Optional<String>> token = caller.token();

@@ -68,8 +68,8 @@ final class MemberResponse<A> extends ClientCall.Listener<A> {
       }
       next = awaited;
     }
-    // Request outside the lock: the transport has its own lock, and may deliver the message, and
-    // even the end of the call, before this returns.
+    // Ask gRPC for the next message without holding this object's lock. The transport has its own
+    // lock, and may deliver the message, and even end the call, before request() returns.
     call.request(1);
     return next;
   }

@@ -49,7 +49,8 @@ final class PasswordSource {
   }
 
   /**
-   * Returns the password to try after one was rejected; the same one if there is no alternative.
+   * Returns the password to try next, after the store has rejected the given one. If the settings
+   * have another candidate, this source switches to it; otherwise it returns its current password.
    */
   CompletableFuture<String> after(String refused) {
     settings.passwords().stream()

@@ -3,8 +3,8 @@ package io.holdfast.driver.internal;
 import io.grpc.MethodDescriptor;
 
 /**
- * Sends any unary call with the connection's credentials and failover. {@code Connection.unwrap}
- * returns it, for the command line's calls that the driver has no API for.
+ * Sends any unary gRPC call with a connection's credentials and failover. The command-line tool
+ * uses it for calls that the driver has no API for. Get it from {@code Connection.unwrap}.
  */
 public interface ProtocolCalls {
   /** Sends a request that changes nothing, and retries it until there is a response. */

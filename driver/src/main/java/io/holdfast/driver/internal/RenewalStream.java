@@ -43,14 +43,21 @@ final class RenewalStream {
     this.caller = caller;
   }
 
-  /** Returns whether a lease with this TTL is renewed on this stream. */
+  /**
+   * Returns whether a lease with this TTL is renewed on this shared gRPC stream. That requires
+   * batched renewals to be enabled, and a TTL of at least {@link #TTL_MIN}.
+   */
   boolean serves(Duration ttl) {
     return caller.settings().batchesRenewals() && ttl.compareTo(TTL_MIN) >= 0;
   }
 
   /**
-   * Sends one renewal. Returns empty if no token or usable endpoint is available. Called only on
-   * the timer thread.
+   * Sends one keep-alive request for the lease with this ID, and returns its pending response.
+   * Returns empty if the stream cannot be opened, because no member is usable or the authentication
+   * token is not available. Call it only on the connection's timer thread.
+   *
+   * @param attemptTimeout the timeout of this attempt
+   * @param timeout the timeout of the whole renewal, which also limits this attempt
    */
   Optional<Answer<LeaseKeepAliveResponse>> renew(
       long id, Duration attemptTimeout, Duration timeout) {
@@ -151,7 +158,7 @@ final class RenewalStream {
       try {
         caller.threads().timer().execute(() -> call.cancel("no longer needed", null));
       } catch (RejectedExecutionException closed) {
-        // The connection is being closed, which cancels its calls.
+        // The timer rejects tasks when the connection is closing. That cancels all calls anyway.
       }
     }
 

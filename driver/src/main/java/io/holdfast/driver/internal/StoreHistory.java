@@ -92,8 +92,9 @@ final class StoreHistory implements History {
             .build();
     RollbackResponse found =
         calls.read("history.planUndo", HistoryGrpc.getPlanRollbackMethod(), request);
-    // A server of an earlier release ignores the undo field, and plans a rollback to the revision
-    // instead of undoing it. Its response then lacks that field.
+    // A server of an earlier release ignores the request's undo flag. It plans to restore the state
+    // at that revision, instead of undoing the revision's changes. Detect this by the undo flag of
+    // the response, which such a server does not set.
     if (!found.getUndo()) {
       throw new HoldfastException(
           ErrorState.NOT_SUPPORTED,

@@ -63,7 +63,8 @@ final class StoreMaintenance implements Maintenance {
         observed.ended(null);
         return answer;
       } catch (Exception | Error failed) {
-        // A local I/O error is not reported as a failure of the member.
+        // An IOException is a local problem, not a failure of the member. Report it to metrics and
+        // traces as a closed connection instead.
         observed.ended(failed instanceof IOException ? Caller.connectionClosed() : failed);
         throw failed;
       }

@@ -31,8 +31,8 @@ final class DeletionWatch implements UrgentListener {
       Watch watch = connection.watch(request, listener);
       listener.deleted.whenComplete((done, failure) -> watch.close());
       if (watch.isClosed()) {
-        // The watch is already closed. If its connection is closing, onClosed may never be called,
-        // so call it here.
+        // The watch was closed as soon as it was opened. If that is because the connection is
+        // closing, the driver may never call the listener's onClosed, so call it here.
         listener.onClosed(Optional.empty());
       }
     } catch (HoldfastException refused) {

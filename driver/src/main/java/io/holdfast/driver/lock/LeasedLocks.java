@@ -57,7 +57,13 @@ final class LeasedLocks implements Locks {
     return new QueuedSemaphore(this, LockQueue.semaphore(name, permits), permits);
   }
 
-  /** Starts an acquisition, which fails if the locks are already closed. */
+  /**
+   * Starts to acquire a lock or semaphore permit. If this object is closed, the returned
+   * acquisition has already failed.
+   *
+   * @param line the wait queue of the lock or semaphore
+   * @param patient whether to wait if it is not available immediately
+   */
   Acquisition claim(LockQueue line, boolean patient) {
     Acquisition claim = new Acquisition(this, line, patient);
     claims.add(claim);

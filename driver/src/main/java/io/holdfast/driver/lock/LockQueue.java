@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Describes the wait queue of a lock: how its keys are named, and which of them block a waiter. The
- * queue is ordered by create revision.
+ * Describes the wait queue of a lock or semaphore: how its keys are named, and which of them block
+ * a waiter. Each key ends in the lease ID of its holder or waiter. The queue is ordered by create
+ * revision.
  *
  * <pre>
  * lock             NAME/LEASE
@@ -33,9 +34,11 @@ import java.util.Optional;
  * once.
  *
  * @param title the name used in messages
- * @param keys the prefix of its keys
- * @param rivals the prefixes under which any older key blocks an entry
- * @param seats the holders of a semaphore; empty for a lock, where being first is enough
+ * @param keys the prefix under which a new waiter writes its key
+ * @param rivals the key prefixes whose older keys block a waiter; for example, a reader is blocked
+ *     by those under {@code NAME/write/}
+ * @param seats a semaphore's number of permits and the location of its holders' keys; empty for a
+ *     lock, which a waiter holds as soon as no older key blocks it
  */
 record LockQueue(String title, String keys, List<String> rivals, Optional<Seats> seats) {
   /**
@@ -55,12 +58,13 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
   }
 
   /**
-   * What a read of the lock's queue shows to one waiter.
+   * The result of reading a lock's queue to find out whether a waiter is blocked.
    *
    * @param revision the revision of the read
-   * @param obstacle the range from which a key must be deleted before the waiter can proceed
-   * @param searchedTo if not 0, only keys created since this revision were examined, and older ones
-   *     must still be read
+   * @param obstacle the key range in which the waiter must wait for a deletion; empty if the read
+   *     found nothing that blocks it
+   * @param searchedTo 0 if the result is conclusive. Otherwise the read hit its limit after
+   *     examining only the keys created since this revision, and the older keys must still be read
    */
   record Sight(long revision, Optional<KeyRange> obstacle, long searchedTo) {}
 
@@ -130,8 +134,8 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
   }
 
   /**
-   * Returns the transaction conditions that hold if no client uses the semaphore with a different
-   * number of permits. A lock has none.
+   * Returns the conditions for the transaction that joins a semaphore's queue. They hold if no
+   * current holder or waiter uses a different number of permits. For a lock, the array is empty.
    */
   Compare[] conditions() {
     if (seats.isEmpty()) {
@@ -180,8 +184,9 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
   }
 
   /**
-   * Returns the reads that find the newest keys ahead of a waiter and, for a semaphore, count its
-   * holders. {@link #sight} evaluates the results.
+   * Returns the read operations that show whether a waiter is blocked. They fetch the newest keys
+   * ahead of it in the lock's queue and, for a semaphore, count the holders. Pass their results to
+   * {@link #sight}.
    *
    * @param before only keys created before this revision count; 0 for all
    */
@@ -205,8 +210,12 @@ record LockQueue(String title, String keys, List<String> rivals, Optional<Seats>
   }
 
   /**
-   * Determines which keys block an entry, from the results of {@link #looks}. Extra results at the
-   * end of the list are ignored.
+   * Finds out what a waiter must wait for: the nearest key ahead of it in the lock's queue, or a
+   * free permit of a semaphore.
+   *
+   * @param revision the revision at which the queue was read
+   * @param answers the results of the reads that {@link #looks} returned, in order; further results
+   *     at the end of the list are ignored
    */
   Sight sight(long revision, List<OperationResult> answers) {
     List<KeyValue> inTheWay = new ArrayList<>();

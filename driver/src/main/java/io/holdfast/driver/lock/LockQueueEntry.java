@@ -48,7 +48,10 @@ final class LockQueueEntry {
   private final Bytes value;
   private final Consumer<LockQueueEntry> onEnd;
 
-  /** Completes normally when the entry is lost, or exceptionally when it is released first. */
+  /**
+   * Completes normally if this entry loses its place in the lock's queue, for example because its
+   * lease expires. Completes exceptionally if its owner releases it first.
+   */
   private final CompletableFuture<Loss> end = new CompletableFuture<>();
 
   private volatile Runnable onWait;
@@ -272,8 +275,9 @@ final class LockQueueEntry {
         return freed;
       }
     }
-    // There is no lease to revoke yet. If one is granted later, take() fails, and its caller then
-    // calls this method again.
+    // This entry has no lease yet, so there is nothing to revoke. If a pending grant succeeds
+    // later, take() fails because the entry has ended. Its caller then calls this method again,
+    // which revokes that lease.
     onEnd.accept(this);
     return CompletableFuture.completedFuture(null);
   }

@@ -10,7 +10,11 @@ import java.util.concurrent.ExecutionException;
 final class Waiting {
   private Waiting() {}
 
-  /** Waits for a stage that never fails, unless this thread runs callbacks or is interrupted. */
+  /**
+   * Blocks until a future completes, which is expected never to fail. Returns at once on a callback
+   * thread of the connection, which must not block. If the thread is interrupted, returns early
+   * with its interrupt status set.
+   */
   static void forEnd(Connection connection, CompletableFuture<Void> end) {
     if (end.isDone() || !Threads.mayBlock(connection)) {
       return;

@@ -13,11 +13,13 @@ import java.util.List;
  */
 public interface Alerts {
   /**
-   * An alert that Alertmanager has reported.
+   * A firing alert that Prometheus Alertmanager has reported to the store.
    *
+   * @param layer the key prefix of the application or profile that the alert concerns, such as
+   *     {@code config/shop/}
    * @param user who reported it; empty without authentication
    * @param expires when it expires, unless it is reported again
-   * @param ignored whether the rollouts in progress were started despite it
+   * @param ignored whether the rollouts in progress were started although it was firing
    */
   record Alert(
       String layer,

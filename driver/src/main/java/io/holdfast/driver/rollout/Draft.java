@@ -5,10 +5,12 @@ import java.util.List;
 /**
  * A draft to create: a named set of key changes that is stored for review, and published later.
  *
- * @param name unique in its application and environment; if several drafts share it, other calls
- *     need the form {@code name@shop,prod}
- * @param target the application's prefix, such as {@code config/shop/}
- * @param changes the changes to keys in the target or in the layers of its profiles
+ * @param name the draft's name, unique within its application and environment. If drafts of several
+ *     applications or environments have the same name, refer to one as {@code
+ *     NAME@APPLICATION,PROFILE}, such as {@code fix@shop,prod}
+ * @param target the application's key prefix, such as {@code config/shop/}
+ * @param changes the changes to keys under that prefix or under those of its profiles, such as
+ *     {@code config/shop,prod/}
  * @param replace whether to replace a draft or an ended rollout of that name
  */
 public record Draft(

@@ -50,7 +50,10 @@ public record Plan(
     return new Plan(stages, bake, reportTimeout, true, requireTried, timeout, ignoreAlerts);
   }
 
-  /** Returns a copy that rolls back if no instance of a stage has read a changed property. */
+  /**
+   * Returns a copy of this plan that requires every change to be tried out. The rollout is rolled
+   * back if a changed property has not been read by any of the application instances in a stage.
+   */
   public Plan requiringTried() {
     return new Plan(stages, bake, reportTimeout, restart, true, startTimeout, ignoreAlerts);
   }

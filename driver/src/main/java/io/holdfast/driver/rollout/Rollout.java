@@ -11,10 +11,11 @@ import java.util.Optional;
  * A draft and the state of its publication. Only {@link Rollouts#get} fills in the instances, their
  * count and the conflicts.
  *
- * @param run the latest attempt to publish it; empty for a draft that was never started
- * @param instances up to 1,000 instances, the selected ones first
- * @param instanceCount the number of instances that read the changed keys
- * @param conflicts up to 100 keys that prevent it from starting
+ * @param run the latest attempt to publish the draft; empty if it was never started
+ * @param instances up to 1,000 running application instances; those that were selected to receive
+ *     the change come first
+ * @param instanceCount the number of application instances that read the changed keys
+ * @param conflicts up to 100 keys that prevent the rollout from starting
  */
 public record Rollout(
     String name,
@@ -141,7 +142,7 @@ public record Rollout(
           rejection);
     }
 
-    /** Creates an instance for a draft that has not been rejected. */
+    /** Creates the metadata of a draft that has not been rejected. */
     public Content(
         String id,
         String target,

@@ -58,11 +58,12 @@ public interface Rollouts {
       long lease) {}
 
   /**
-   * The outcome of {@link #join}.
+   * The result of {@link #join}, which tells a starting application instance whether rollouts have
+   * selected it to receive their changes.
    *
    * @param revision a revision at which the keys in {@code assignments} exist
-   * @param assignments the keys under {@code holdfast/rollouts/chosen/} that select the instance
-   *     for a rollout, with their values; none if it is to start with the stored values
+   * @param assignments the keys under {@code holdfast/rollouts/chosen/} that record the selection,
+   *     with their values. If the map is empty, the instance starts with the stored values
    */
   record Joined(long revision, Map<String, String> assignments) {}
 
@@ -116,8 +117,9 @@ public interface Rollouts {
   List<KeyDiff> diff(String name, boolean reveal);
 
   /**
-   * Returns the properties that a draft would change now, or that a completed rollout changed. A
-   * key prefix set with {@link Options#withPrefix} is ignored.
+   * Returns how the named draft would change application properties if it were published now. For a
+   * completed rollout, returns how it did change them. A key prefix set with {@link
+   * Options#withPrefix} is ignored.
    */
   default io.holdfast.driver.admin.Plan plan(String name, Options options) {
     throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no plans");
@@ -150,8 +152,9 @@ public interface Rollouts {
   Rollout start(String name, Plan plan);
 
   /**
-   * Publishes a draft in stages that select starting instances, as with {@link Plan#restart}. The
-   * cluster's leader restarts the instances that run with {@code holdfast.config.restart=exit}; a
+   * Starts a staged rollout of a draft that application instances receive by restarting. Each stage
+   * gives the change only to instances that start during it, as with {@link Plan#restart}. The
+   * cluster's leader restarts the instances that run with {@code holdfast.config.restart=exit}. A
    * member of an earlier release restarts none.
    *
    * @param allowDowntime whether the last ready instance may be restarted too
@@ -213,7 +216,7 @@ public interface Rollouts {
    *     configuration from it are restarted
    * @param startTimeout how long an instance may take to come back; zero for five minutes
    * @param allowDowntime whether the last ready instance may be restarted too
-   * @return the rollout that shows the progress; empty if no instance waits
+   * @return a rollout that shows the progress of the restarts; empty if no instance needs one
    */
   default Optional<Rollout> restart(String layer, Duration startTimeout, boolean allowDowntime) {
     throw new HoldfastException(
@@ -221,8 +224,8 @@ public interface Rollouts {
   }
 
   /**
-   * Returns the changes of the draft with this ID, which a selected instance applies on top of the
-   * stored values.
+   * Returns the changes of the draft with this ID. An application instance that a rollout has
+   * selected to receive the draft applies them on top of the stored values.
    */
   Overlay overlay(String draftId);
 

@@ -29,11 +29,17 @@ import java.util.stream.Stream;
 public final class Export {
   /** The layout of the exported file. */
   public enum Style {
-    /** A file with one line for each key, named without the exported prefix. */
+    /**
+     * A file with one entry for each key. Names are relative to the exported key prefix: exporting
+     * {@code config/shop/} writes {@code config/shop/db/host} as {@code db/host}.
+     */
     FLAT,
     /** The properties that an application gets, written like its own configuration file. */
     APPLICATION,
-    /** Everything that restores the keys: binary names and values, and content types. */
+    /**
+     * A lossless file, from which an import restores the keys byte for byte, including binary
+     * names, binary values and content types.
+     */
     EXACT;
 
     @Override
@@ -132,8 +138,9 @@ public final class Export {
     int length = Octets.utf8(folder).length();
     SortedMap<Octets, StoredValue> keys = new TreeMap<>();
     stored.forEach((key, value) -> keys.put(key.dropFirst(length), value));
-    // Look for keys that would set the same property, such as a.b and a/b. Do so even if no
-    // application reads the exported prefix: the file may later be imported under one that is read.
+    // Keys such as a.b and a/b set the same property only under a prefix that applications read
+    // their configuration from. Treat the exported prefix as one, so that such conflicts are always
+    // detected: the file may later be imported under such a prefix.
     Layers places = Layers.DEFAULT.or(Layers.only(folder));
     if (style == Style.EXACT) {
       Set<Octets> contested =
@@ -207,9 +214,9 @@ public final class Export {
   }
 
   /**
-   * Wraps the exported keys in an {@code Application}, which computes the properties that they set.
-   * That class needs a non-empty key prefix, so a slash is put before each key if the exported
-   * prefix is empty.
+   * Returns an {@code Application} for the given keys, which computes the properties that they set.
+   * {@code Application} needs a non-empty key prefix. When the whole store is exported, the prefix
+   * is empty, so {@code /} is used instead and put before each key.
    */
   private Application model(SortedMap<Octets, StoredValue> stored) {
     Octets front = Octets.utf8(folder.isEmpty() ? "/" : "");

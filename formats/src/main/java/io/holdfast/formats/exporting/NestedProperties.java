@@ -110,8 +110,9 @@ final class NestedProperties {
         .allMatch(one -> one.members.isEmpty() && one.elements.isEmpty())) {
       return value.isEmpty();
     }
-    // SmallRye reads the list "a: [x, y]" as a=x,y too. If the property has a value of its own, it
-    // can be written as a list only if that value is the same.
+    // From the YAML list "a: [x, y]", SmallRye Config derives a[0]=x, a[1]=y and also a=x,y. So if
+    // "a" has a value beside its elements, they can be written as a list only if that value equals
+    // the comma-separated elements.
     String joined =
         TreeProperties.joined(
             elements.values().stream().map(one -> one.value.orElseThrow()).toList());
@@ -125,8 +126,9 @@ final class NestedProperties {
   }
 
   /**
-   * Converts this node to maps and lists. If it has both a value and members, as with {@code a=1}
-   * and {@code a.b=2}, the value gets the key {@code ~} in YAML, or the empty key in JSON.
+   * Converts this node of the property tree to nested maps, lists and scalars. A property can have
+   * both a value and nested properties, as with {@code a=1} and {@code a.b=2}. Its own value is
+   * then written under the map key {@code ~} (null) in YAML, or the empty key in JSON.
    */
   private Object plain(Syntax syntax) {
     Optional<Object> own = isList() ? Optional.of(list(syntax)) : value.map(Writers::typed);

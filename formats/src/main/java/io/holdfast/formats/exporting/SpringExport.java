@@ -113,9 +113,12 @@ final class SpringExport {
   }
 
   /**
-   * Adds documents to the exported file, with a separate one for each {@code %profile} prefix in
-   * the given properties. They are ordered so that {@code %a.x} overrides {@code %a,b.x}, which
-   * overrides {@code x}.
+   * Adds groups of properties to the exported file, each as one or more YAML documents. Properties
+   * with a profile prefix, such as {@code %dev.x}, move to a separate document for that profile.
+   * The documents are ordered so that {@code %dev.x} overrides {@code %dev,test.x}, which overrides
+   * {@code x}.
+   *
+   * @param weakestFirst the groups of properties, lowest priority first
    */
   private void add(List<Part> weakestFirst) {
     SortedMap<Integer, List<Part>> byStrength = new TreeMap<>();
@@ -200,8 +203,10 @@ final class SpringExport {
   }
 
   /**
-   * Joins conditions into one profile expression. Spring splits a condition at its commas first,
-   * and requires parentheses to mix operators.
+   * Combines profile conditions into one Spring profile expression that requires all of them. For
+   * example, {@code dev,test} and {@code eu} give {@code (dev | test) & eu}. The comma must be
+   * replaced because Spring splits a condition at its commas first, and Spring requires parentheses
+   * to mix operators.
    */
   private static String expression(List<String> conditions) {
     return conditions.size() == 1

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * @param notes notes on what is omitted or unresolved, which never quote a value
  */
 public record ValuesFile(String text, List<String> notes) {
-  /** The formats, by the names that users give. */
+  /** The output formats. The constants are in lower case, as users type them. */
   public enum Format {
     env,
     properties,
@@ -36,10 +36,11 @@ public record ValuesFile(String text, List<String> notes) {
               + "|TRY_BLOCK_.*|EDITOR|VISUAL|FCEDIT|PAGER");
 
   /**
-   * Creates the file.
+   * Renders an application's property values in the given format.
    *
-   * @param values the values by property; empty for a masked secret
-   * @param envPrefix the prefix of the variable names
+   * @param values the values by property name; an empty value stands for a masked secret, which is
+   *     left out
+   * @param envPrefix for the {@code env} format, the text to put before each variable's name
    */
   public static ValuesFile of(
       Map<String, Optional<String>> values, Format format, String envPrefix) {

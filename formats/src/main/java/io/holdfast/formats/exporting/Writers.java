@@ -27,7 +27,11 @@ public final class Writers {
 
   private Writers() {}
 
-  /** Converts text to a boolean or an integer if every parser would print that as the same text. */
+  /**
+   * Returns a {@code Boolean} or {@code Long} for text such as {@code true} or {@code 8080}, so
+   * that it is written without quotes. Other text is returned unchanged. That includes numbers such
+   * as {@code 007}, which a parser might not read back as the same text.
+   */
   public static Object typed(String text) {
     if (text.equals("true") || text.equals("false")) {
       return Boolean.valueOf(text);
@@ -89,7 +93,7 @@ public final class Writers {
         .collect(Collectors.joining());
   }
 
-  /** Writes text of several lines as a block where YAML can. */
+  /** Writes multi-line strings in YAML's literal block style ({@code |}) where possible. */
   private static final class BlockText extends Representer {
     BlockText(DumperOptions options) {
       super(options);
@@ -101,8 +105,8 @@ public final class Writers {
         return super.representScalar(tag, "~", style);
       }
       if (value.chars().anyMatch(one -> LINE_ENDS_OF_YAML.indexOf(one) >= 0)) {
-        // Only double quotes escape these characters; elsewhere they would be read as ordinary line
-        // breaks.
+        // The value contains U+0085, U+2028 or U+2029, which YAML would read as ordinary line
+        // breaks. Only the double-quoted style can escape them.
         return super.representScalar(tag, value, DumperOptions.ScalarStyle.DOUBLE_QUOTED);
       }
       boolean isLines = tag.equals(Tag.STR) && value.indexOf('\n') >= 0;

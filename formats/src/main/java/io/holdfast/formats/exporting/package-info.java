@@ -1,2 +1,5 @@
-/** Writes keys as a file: flat, for an application, or exact. Not public API. */
+/**
+ * Exports stored keys to a file: as a flat list of keys, as an application's configuration file, or
+ * as a lossless dump. Not public API.
+ */
 package io.holdfast.formats.exporting;

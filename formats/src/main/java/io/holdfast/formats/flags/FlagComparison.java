@@ -170,8 +170,8 @@ public final class FlagComparison {
           to.add(labeled(field, excerpt(next, former)));
         });
     if (from.isEmpty()) {
-      // The definitions differ but their summaries do not, as when weights change from 1:1 to
-      // 50:50, so show the JSON.
+      // The flag has changed, but the short display texts of its fields have not. For example,
+      // weights of 1:1 and 50:50 give the same percentage. Show the flag's JSON instead.
       addJson(name, sides, "");
     } else {
       changes.add(

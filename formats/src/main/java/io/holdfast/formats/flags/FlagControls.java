@@ -34,9 +34,11 @@ public final class FlagControls {
   public record Percentage(BigDecimal value, Span on, Span off) {}
 
   /**
-   * One flag, with the settings that can be edited. An invalid flag has none.
+   * One feature flag as the web console lists it, with the settings that can be edited there. An
+   * invalid flag has no editable settings.
    *
-   * @param value present for a boolean flag without a targeting rule
+   * @param value the switch for the flag's value, true or false; present only for a boolean flag
+   *     without a targeting rule
    */
   public record Row(
       String name,
@@ -50,8 +52,9 @@ public final class FlagControls {
   private final FlagDocument document;
 
   /**
-   * For each parsed JSON object, the text positions of its scalar members, by name. Two-element
-   * arrays, such as the variant and weight {@code ["on", 10]}, are included by index.
+   * Where the scalar values are in the document's text. Maps each parsed JSON object to the
+   * positions of its scalar members, by member name. Also maps each two-element array, such as the
+   * variant and weight {@code ["on", 10]}, to the positions of its elements, by index.
    */
   private final IdentityHashMap<Object, Map<Object, Span>> spans = new IdentityHashMap<>();
 
@@ -110,8 +113,10 @@ public final class FlagControls {
   }
 
   /**
-   * Records the text position of each scalar in a parsed JSON value, by scanning the text in step
-   * with it. This relies on the parser keeping members in document order.
+   * Finds and records where the scalars of a parsed JSON value are in the document's text. It walks
+   * the value and the text together, which relies on the parser keeping members in document order.
+   *
+   * @return the position of the value itself if it is a scalar; empty for an object or array
    */
   private Optional<Span> locate(Object json) {
     if (json instanceof Map<?, ?> members) {

@@ -73,7 +73,10 @@ public final class FlagDocument {
     return !content.startsWith("{") && content.lines().anyMatch(line -> line.startsWith("flags:"));
   }
 
-  /** Quickly checks whether a text contains the keywords of flag definitions. */
+  /**
+   * Returns whether a text may hold feature flag definitions, without parsing it. It only looks for
+   * the JSON member names {@code "flags"} and {@code "variants"}.
+   */
   public static boolean mayBeIn(String text) {
     return text.contains("\"flags\"") && text.contains("\"variants\"");
   }
@@ -139,7 +142,10 @@ public final class FlagDocument {
     return unreadable.isEmpty();
   }
 
-  /** The parsed text; empty unless it {@link #isReadable}. */
+  /**
+   * Returns the document's top-level JSON object. The map is empty if the text does not have the
+   * structure of flag definitions.
+   */
   Map<?, ?> json() {
     return json;
   }
@@ -206,8 +212,12 @@ public final class FlagDocument {
   }
 
   /**
-   * Throws if a flag has no variant with this name. The message quotes the name only if it looks
-   * like a typo, because other text may be a variant's value, which could be a secret.
+   * Throws if a feature flag has no variant with this name. The error message quotes the name only
+   * if it looks like a typo of a variant's name or of a boolean. Other text may be a variant's
+   * value written by mistake, and could be a secret.
+   *
+   * @param rule the start of the message, such as "defaultVariant must be"
+   * @param place the end of the message if the name is not quoted; may be empty
    */
   private static void checkVariant(String name, Map<?, ?> variants, String rule, String place) {
     if (!variants.containsKey(name)) {
@@ -219,7 +229,10 @@ public final class FlagDocument {
     }
   }
 
-  /** Returns whether a text matches a name except for a few characters in the middle. */
+  /**
+   * Returns whether {@code text} looks like a typo of {@code name}: without their common start and
+   * end, at most two of its characters remain. Case is ignored.
+   */
   private static boolean resembles(String text, String name) {
     int shorter = Math.min(text.length(), name.length());
     int start = 0;

@@ -3,9 +3,11 @@ package io.holdfast.formats.flags;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The flags that are plain properties, such as {@code features.express=true}. */
+/**
+ * Helpers for feature flags that are ordinary properties, such as {@code features.express=true}.
+ */
 public final class FlagProperties {
-  /** The prefix of the names of flag properties. */
+  /** The name prefix that marks a property as a feature flag, as in {@code features.express}. */
   public static final String PREFIX = "features.";
 
   private FlagProperties() {}

@@ -13,8 +13,8 @@ public final class FlagTexts {
   private FlagTexts() {}
 
   /**
-   * Returns the parts of a text that could hold a secret; empty if it is not a document of feature
-   * flags.
+   * Splits a JSON document of feature flags into the pieces of text to scan for secrets. The names
+   * of flags and shared rules are left out. Returns empty if the text is not such a document.
    */
   public static Optional<List<String>> of(String text) {
     if (!FlagDocument.mayBeIn(text)) {
@@ -72,8 +72,9 @@ public final class FlagTexts {
   }
 
   /**
-   * Adds a JSON member as {@code name: value}. An object or array gets a final line break, so that
-   * the secret detection treats the text as a document rather than a single value.
+   * Adds a JSON member to {@code parts}, the texts to scan for secrets, in the form {@code name:
+   * value}. The strings in its value are added too. An object or array gets a final line break, so
+   * that the scan treats the text as a document rather than a single value.
    */
   private static void addEntry(Object name, Object value, List<String> parts) {
     boolean nested = value instanceof Map<?, ?> || value instanceof List<?>;

@@ -32,18 +32,20 @@ import java.util.stream.Collectors;
  */
 public final class ApplicationFile {
   /**
-   * What a file's name and location say about it.
+   * What the name and location of an application's configuration file say about the file.
    *
-   * @param path the path, for messages; its extension gives the syntax
-   * @param profile empty for a file that applies to all profiles
+   * @param path the file's path, for messages; its extension gives the syntax
+   * @param profile the profile that the file belongs to, such as {@code prod} for {@code
+   *     application-prod.yaml}; empty if it applies to all profiles
    * @param rank the precedence among the files of one profile; the higher one wins
-   * @param spring whether only Spring has files of this name
+   * @param spring whether only Spring Boot uses files of this name
    */
   public record Source(String path, String profile, int rank, boolean spring) {}
 
   /**
-   * Turns the remedy in an error message into a command-line option, such as {@code --dialect}. It
-   * names only the options that exist when a whole directory of configuration files is read.
+   * Words the fix that an error message suggests as a command-line option, such as {@code
+   * --dialect}. Commands that read a whole directory of configuration files have only three such
+   * options, so any other suggestion gets no option.
    */
   public static final Remedy.Wording WORDING =
       remedy ->
@@ -92,8 +94,8 @@ public final class ApplicationFile {
     SpringChecks.check(syntax, file, sections, known, warnings);
     document = needsDocument(sections, dialect());
     if (document) {
-      // This call only checks the number of profiles. It throws here if there are too many, where
-      // the error can still name the file.
+      // The result is unused. The call throws if the file has too many profiles, and is made this
+      // early so that the error can name the file.
       unitsByProfile(sections, dialect());
       sections.forEach(section -> section.checkPlatform(warnings));
     } else {

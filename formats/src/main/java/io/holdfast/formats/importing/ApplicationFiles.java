@@ -154,8 +154,8 @@ public final class ApplicationFiles {
     Map<String, Setting> settings = new HashMap<>();
     keys.forEach(
         (path, value) -> {
-          // If both a/mp-rest/url and a.mp-rest.url are set, keep the former: a stored key with
-          // slashes defines both names.
+          // Two keys of one file can give the same MicroProfile property, such as a/mp-rest/url and
+          // a.mp-rest.url. Keep the one with slashes, because in the store it defines both names.
           settings.merge(
               PropertyName.of(path).orElseThrow(),
               new Setting(path, value, file.source()),
@@ -166,7 +166,9 @@ public final class ApplicationFiles {
 
   private void add(String profile, Map<String, Setting> stronger, ApplicationFile.Source file) {
     NavigableMap<String, Setting> layer = layers.computeIfAbsent(profile, any -> new TreeMap<>());
-    // A higher-priority file also overrides the profile sections of lower-priority ones.
+    // Remove the properties that the new, higher-priority file overrides. Its settings without a
+    // profile override those of earlier files under every profile; its settings for a profile
+    // override only those of that profile.
     for (NavigableMap<String, Setting> weaker :
         profile.isEmpty() ? layers.values() : List.of(layer)) {
       if (!weaker.isEmpty()) {
@@ -195,8 +197,9 @@ public final class ApplicationFiles {
   }
 
   /**
-   * Removes from {@code weaker} the settings that the higher-priority ones in {@code stronger}
-   * replace by Spring's rules. A setting {@code port} also replaces {@code %prod.port}.
+   * Removes from {@code weaker} the lower-priority settings that those in {@code stronger} override
+   * by Spring's rules. Both maps are keyed by property name. A higher-priority {@code port} also
+   * overrides a lower-priority {@code %prod.port}.
    */
   private static void giveWay(Map<String, Setting> weaker, Map<String, Setting> stronger) {
     Map<String, Setting> everywhere = new HashMap<>(stronger);
@@ -226,9 +229,9 @@ public final class ApplicationFiles {
     if (other != null) {
       throw inexpressible(file, other.source(), "both have such expressions");
     }
-    // This file will be stored whole under one key, and in the store a separate key always
-    // overrides such a file. Refuse it if a lower-priority file sets one of the same properties,
-    // because that file's key would wrongly win.
+    // This file is stored whole under one key, whereas lower-priority files become one key per
+    // property. In the store, a property's own key always overrides a stored file, which would
+    // reverse the priorities. So refuse this file if a lower-priority one sets the same property.
     Set<String> units = file.units();
     layers.forEach(
         (layer, settings) ->
@@ -254,8 +257,9 @@ public final class ApplicationFiles {
   }
 
   /**
-   * Returns the merged properties by profile and then by name, except those of the files that are
-   * stored whole.
+   * Returns the merged properties of the files, by profile and then by property name. The empty
+   * profile name stands for all profiles. A file that is stored whole under one key, rather than as
+   * one key per property, is not included.
    */
   public SortedMap<String, NavigableMap<String, Setting>> layers() {
     return layers;

@@ -14,9 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes files in a checkout that are not usable configuration: ciphertext, a Git LFS pointer,
- * a template or a merge conflict. Almost any text is a valid properties file, so parsing does not
- * find them. Stored documents are never checked, and no message quotes the file.
+ * Recognizes files in a Git checkout that are not usable configuration: ciphertext, a Git LFS
+ * pointer, an unrendered template or a merge conflict. Parsing alone would miss them, because
+ * almost any text is a valid properties file. Files that are already in the store are never
+ * checked, and no error message quotes a file's content.
  */
 public final class CheckoutContent {
   /**
@@ -111,7 +112,8 @@ public final class CheckoutContent {
   }
 
   private static void checkWhole(byte[] content, String text) {
-    // Check the raw bytes too, because a binary header can look like UTF-16.
+    // Match the signatures of encrypted and other unusable files against the first raw bytes too. A
+    // binary header can be mistaken for UTF-16, and is then garbled in the decoded text.
     String header =
         new String(content, 0, Math.min(content.length, HEADER_BYTES), StandardCharsets.ISO_8859_1);
     for (Sign sign : AT_START) {

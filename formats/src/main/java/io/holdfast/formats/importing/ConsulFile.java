@@ -77,8 +77,9 @@ final class ConsulFile {
   }
 
   /**
-   * Returns the longest suffix of the import's target key prefix that all keys start with. For
-   * example, it is {@code shop/} for the prefix {@code config/shop/} and the key {@code shop/port}.
+   * Returns the trailing segments of the import's target prefix, {@code folder}, that all imported
+   * keys also start with; an empty string if there are none. For example, the prefix {@code
+   * config/shop/} and the key {@code shop/port} give {@code shop/}. The longest match wins.
    */
   private static String overlap(String folder, Set<String> keys) {
     for (int start = 0; start < folder.length(); start = folder.indexOf('/', start) + 1) {

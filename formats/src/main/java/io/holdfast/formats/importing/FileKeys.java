@@ -30,7 +30,10 @@ public record FileKeys(Message description, Kind kind, SortedMap<Octets, StoredV
   public enum Kind {
     /** Plain keys and values. A key that already exists in the store keeps its content type. */
     KEYS,
-    /** Keys whose content types come from the imported file, and replace the stored ones. */
+    /**
+     * A file that determines each key's content type as well as its value, such as a lossless
+     * export. The import overwrites the content types of existing keys.
+     */
     TYPED_KEYS,
     /**
      * An export with one entry for each key, such as {@code mail/host}. A list in the file replaces

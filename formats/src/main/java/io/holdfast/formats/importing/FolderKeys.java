@@ -28,14 +28,16 @@ import java.util.stream.Stream;
  */
 final class FolderKeys {
   /**
-   * Matches a character that suggests that a value is a whole file. The value of {@code
-   * log.json=true} has none, although the key looks like a file name.
+   * Matches a colon, equals sign or line break, which suggests that a value is the content of a
+   * configuration file. For example, the key {@code log.json} looks like a file name, but its value
+   * {@code true} has none of these, so it is an ordinary value.
    */
   private static final Pattern STRUCTURE = Pattern.compile("[:=\\n]");
 
   /**
-   * A placeholder revision that sorts a changed key after all stored keys. It is used unless the
-   * imported file records the order of its keys.
+   * A placeholder mod revision, higher than any real one, for a key that the import creates or
+   * changes. It makes the key count as newer than all stored keys. It is not used if the imported
+   * file records the order in which its keys were written.
    */
   static final long NEWEST = Long.MAX_VALUE / 4;
 
@@ -95,8 +97,8 @@ final class FolderKeys {
   }
 
   /**
-   * Returns the keys to write, with their content types. Their revisions only express which key is
-   * to be newer than which.
+   * Returns the keys to write, with their values and content types. The mod revisions in the values
+   * may be placeholders: they only express which key must end up newer than which.
    */
   SortedMap<Octets, StoredValue> keys() {
     return keys;
@@ -110,15 +112,19 @@ final class FolderKeys {
     return listRemainders;
   }
 
-  /** The stored keys that the file does not mention. */
+  /**
+   * Returns the keys under the import's prefix that are in the store but not in the imported file.
+   * Leftover elements of the lists that the file replaces are not included.
+   */
   Stream<Octets> others() {
     return present.keySet().stream()
         .filter(key -> !keys.containsKey(key) && !listRemainders.contains(key));
   }
 
   /**
-   * Returns an imported value with the content type and revision that it is to have. An unchanged
-   * key keeps its revision, so that exporting keys and importing them again changes nothing.
+   * Returns an imported value with the content type and mod revision that it should have after the
+   * import. If the key already has this value and type, it keeps its revision, unless the file
+   * records the order of its keys. Exporting keys and importing them again thus changes nothing.
    */
   private StoredValue typed(Octets key, StoredValue value) {
     Optional<StoredValue> before = Optional.ofNullable(present.get(key));
@@ -166,8 +172,12 @@ final class FolderKeys {
   }
 
   /**
-   * Also updates the stored key that has this name without quotes, and warns about it. Earlier
-   * releases imported {@code "a.b"} as {@code a.b}, and applications may still read that key.
+   * If an imported key has quotes, such as {@code "a.b"}, and the store has the unquoted key {@code
+   * a.b}, gives that key the new value too and adds a warning. Earlier releases dropped the quotes
+   * on import, so applications may still read the unquoted key.
+   *
+   * @param replace whether the import deletes the stored keys that the file lacks; the unquoted key
+   *     is then not updated
    */
   private void updateUnquotedKey(Octets key, StoredValue value, boolean replace) {
     Octets unquoted = Octets.utf8(key.toString().replace("\"", "").replace("\\/", "/"));

@@ -29,11 +29,14 @@ public final class ImportOptions {
   }
 
   /**
-   * Whether the names in a file are store keys or property names. By default, the file's structure
-   * decides.
+   * How an import interprets the names in a file: as store keys, or as an application's property
+   * names. By default, this is inferred from the file's structure.
    */
   public enum Names {
-    /** Keys as they are written; nested names are joined by slashes, and nothing is interpreted. */
+    /**
+     * Each name becomes a store key as it is written, without the rules for property names. Nested
+     * names are joined by slashes: {@code host} under {@code db} gives {@code db/host}.
+     */
     KEYS,
     /** Property names, as an application reads them from the file. */
     PROPERTIES;
@@ -190,9 +193,9 @@ public final class ImportOptions {
   }
 
   /**
-   * Returns the key prefixes that applications read their configuration from (the layers): the one
-   * given to {@link #withLayer}, and those under the prefix given to {@link #withRoot} or under
-   * {@code config/}.
+   * Returns the layers, which are the key prefixes that applications read their configuration from,
+   * such as {@code config/shop/}. They are the prefix set with {@link #withLayer}, and the
+   * application prefixes under {@code config/} or under the root set with {@link #withRoot}.
    */
   Layers layers() {
     return layer
@@ -203,8 +206,9 @@ public final class ImportOptions {
   }
 
   /**
-   * Sets whether {@code a.b} in the file updates a stored {@code a/b}, instead of replacing that
-   * key.
+   * Sets whether an import keeps the spelling of existing keys. The keys {@code a.b} and {@code
+   * a/b} set the same property. If true, {@code a.b} in the file updates a stored {@code a/b}; if
+   * false, the key {@code a.b} replaces it.
    */
   public ImportOptions withStoredSpellings(boolean value) {
     storedSpellings = value;

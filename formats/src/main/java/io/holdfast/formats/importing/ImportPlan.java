@@ -126,9 +126,10 @@ public final class ImportPlan {
   }
 
   /**
-   * Returns the application's key prefix, such as {@code config/shop/}, whose published schemas
-   * decide between Spring's and SmallRye's rules. It is empty if an option sets the dialect, or if
-   * the file has plain keys instead of properties.
+   * Returns the key prefix of the application that the file is imported for, such as {@code
+   * config/shop/}. The caller looks up that application's schema, to learn whether the file should
+   * be read by Spring's or SmallRye's rules. Returns empty if an option already sets those rules,
+   * or if the file holds plain keys instead of properties.
    */
   public Optional<String> schemaTarget() {
     boolean hasProperties =
@@ -139,17 +140,19 @@ public final class ImportPlan {
   }
 
   /**
-   * Chooses the dialect from what the store knows about the {@link #schemaTarget}. A dialect that
-   * the application has published always applies; one that the store has only guessed applies if
-   * the file itself reveals none.
+   * Chooses whether to read the file by Spring's or SmallRye's rules (the dialect), given what the
+   * store knows about the target application. A dialect that the application has declared always
+   * applies. One that the store only presumes applies if the file itself suggests none.
+   *
+   * @return empty if neither applies
    */
   public Optional<Dialect> dialectFrom(KnownDialect known) {
     return dialectKnown ? known.published() : known.effective();
   }
 
   /**
-   * Parses the file again by the rules (Spring's or SmallRye's) that {@link #dialectFrom} chose.
-   * Call it before computing the changes.
+   * Parses the imported file again by the given framework's rules, Spring's or SmallRye's. Pass the
+   * result of {@link #dialectFrom}, and do so before computing the changes.
    *
    * @throws IllegalArgumentException if the file is invalid in that dialect
    */
@@ -277,10 +280,11 @@ public final class ImportPlan {
   }
 
   /**
-   * Returns the writes that make the store give applications the properties in the file.
+   * Computes the writes that import the file, so that applications get the properties that it sets.
    *
-   * @param stored the keys under the {@link #folders}, and if possible the rest of their {@link
-   *     #layers}, by full name
+   * @param stored the keys that are in the store now, by full name. It must include those under the
+   *     prefixes that the import writes to ({@link #folders}). If possible, it also includes the
+   *     other keys of the {@link #layers} that contain these prefixes
    */
   public KeyUpdate update(SortedMap<Octets, StoredValue> stored) {
     inPlace = wanted.size() > 1 && isStoredAsWritten(stored);
@@ -314,8 +318,9 @@ public final class ImportPlan {
       if (replace) {
         present.forEach(
             (name, held) -> {
-              // Keep the empty key that is named like the prefix itself, such as config/shop/. The
-              // web console creates it to show a folder, and a configuration file never has it.
+              // A replacing import deletes the stored keys that the file lacks. The exception, for
+              // a configuration file, is a key without a value whose name is just the prefix, such
+              // as config/shop/. The web console creates such a key to show a folder.
               if (!file.hasWholeLists() || name.length() + held.value().length() > 0) {
                 kept.remove(prefix.concat(name));
               }
@@ -370,9 +375,9 @@ public final class ImportPlan {
   }
 
   /**
-   * Returns whether the file holds application properties, in which case the prefix that it is
-   * imported under is treated as a configuration layer. A file with two keys for one property, such
-   * as {@code a.b} and {@code a/b}, is treated as plain data.
+   * Returns whether the imported file holds an application's properties rather than plain data. If
+   * so, the target prefix is treated as one that applications read their configuration from. A file
+   * with two keys for one property, such as {@code a.b} and {@code a/b}, counts as plain data.
    */
   private boolean givesProperties(Map<Octets, StoredValue> keys) {
     return options.document()
@@ -394,9 +399,9 @@ public final class ImportPlan {
   }
 
   /**
-   * Returns whether the store already has each key of a file without nesting, with the same value,
-   * under the import's target prefix. That includes the {@code %profile.name} keys. It is the case
-   * when keys are exported and then imported to the same place.
+   * Returns whether the imported file is flat (has no nesting), and each of its entries is already
+   * stored under the target prefix with the same name and value. That includes entries such as
+   * {@code %dev.port}. This happens when keys are exported and then imported to the same place.
    */
   private boolean isStoredAsWritten(SortedMap<Octets, StoredValue> stored) {
     Octets prefix = Octets.utf8(folder);

@@ -111,9 +111,9 @@ final class KeyFileReader {
     SpringChecks.check(syntax, text, sections, known, warnings);
     sections.forEach(section -> section.checkPlatform(warnings));
     String name = options.fileName();
-    // Use the file's name as the key only if it names no profile. A stored application-dev.yaml
-    // would apply only under dev, but the key prefix should decide the profile, and --profile may
-    // have chosen another one.
+    // The file is stored whole under one key. Use the file's name as that key only if it contains
+    // no profile. A key named application-dev.yaml would apply only under the profile dev, but the
+    // profile must come from the key prefix, which the --profile option can set to another one.
     boolean fits =
         StoredDocument.of(name, Optional.empty())
             .filter(one -> one.syntax() == syntax && one.profile().isEmpty())
@@ -145,7 +145,9 @@ final class KeyFileReader {
         document
             .parse(text, warnings, dialect())
             .orElseThrow(() -> notAMapping(text, Position.START));
-    // No warning about an unknown dialect: each application parses a stored file by its own rules.
+    // Pass the dialect (Spring or SmallRye) even if it is only assumed, to suppress the warning
+    // that Spring would read the file differently. The file is stored whole, so each application
+    // parses it by its own rules.
     SpringChecks.check(
         document.syntax(), document.text(value), sections, Optional.of(dialect()), warnings);
     Map<String, Octets> keys = text.isBlank() ? Map.of() : Map.of(name, value);

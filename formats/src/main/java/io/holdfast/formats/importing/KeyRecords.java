@@ -18,7 +18,9 @@ final class KeyRecords {
     throw new InvalidFileException(tree.position(), "expected an object with a key and a value");
   }
 
-  /** Returns a scalar's bytes, which are empty for null. */
+  /**
+   * Returns the bytes of a YAML or JSON scalar; no bytes for a null. Throws for a list or mapping.
+   */
   static Octets scalar(Tree tree) {
     if (tree instanceof Tree.Scalar scalar) {
       return scalar.value();

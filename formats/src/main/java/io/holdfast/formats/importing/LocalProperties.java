@@ -77,10 +77,12 @@ public final class LocalProperties {
   }
 
   /**
-   * Returns warnings that name the properties that must stay in the application's local file.
+   * Returns warnings about the properties of an imported file that would not work from the store,
+   * such as Quarkus build-time properties. They must stay in the application's local file.
    *
    * @param test whether the whole file belongs to the test profile
-   * @param asKeys false if the file is stored whole under one key
+   * @param asKeys true if each property gets its own key; false if the file is stored whole under
+   *     one key
    */
   static List<Message> notes(
       List<Section> sections, boolean test, Optional<Dialect> dialect, boolean asKeys) {

@@ -96,8 +96,9 @@ final class Placement {
   }
 
   /**
-   * Returns the keys to write, by key prefix. The prefix for the file's main content comes first,
-   * before those of its profile sections.
+   * Returns the keys to write, grouped by the key prefix that they go under. The prefix for the
+   * file's main content, such as {@code config/shop/}, comes first. Those for its profile-specific
+   * properties, such as {@code config/shop,dev/}, follow.
    */
   Map<String, SortedMap<Octets, StoredValue>> folders() {
     return folders;
@@ -147,8 +148,9 @@ final class Placement {
   }
 
   /**
-   * Adds profile-specific keys to their layers. {@code %dev.x} overrides {@code %dev,test.x}, as in
-   * SmallRye Config.
+   * Assigns each profile-specific key to the key prefix of each of its profiles. For example,
+   * {@code %dev,test.x} becomes {@code x} under both {@code config/shop,dev/} and {@code
+   * config/shop,test/}. {@code %dev.x} overrides {@code %dev,test.x}, as in SmallRye Config.
    */
   private void addLayers(List<Profiled> keys, ProfileLayers layers) {
     Map<String, NavigableMap<Integer, Map<String, Profiled>>> byProfile = new TreeMap<>();

@@ -19,10 +19,13 @@ final class QuarkusBuildTime {
   }
 
   /**
-   * The table of build-time properties. Each line lists the segments that follow {@code quarkus.}
-   * and, after the colon, the prefixes of the build-time names under them, as of Quarkus 3.33. A
-   * {@code *} is any segment, {@code ?} an optional one, {@code $} the end of the name, and {@code
-   * !} marks an exception.
+   * The properties that Quarkus 3.33 fixes at build time. Before the colon, a line lists name
+   * segments that follow {@code quarkus.}. After the colon, it lists how the build-time names
+   * continue. For example, {@code banner: path} covers {@code quarkus.banner.path} and all names
+   * under it.
+   *
+   * <p>After the colon, {@code *} matches any segment, {@code ?} any segment or none, and {@code $}
+   * the end of the name. A leading {@code !} marks names that are read at run time after all.
    */
   private static final String TABLE =
       """

@@ -45,11 +45,12 @@ final class SpringChecks {
   private SpringChecks() {}
 
   /**
-   * Adds warnings about what Spring Boot would read differently or reject, such as {@code {cipher}}
-   * values and SpEL expressions.
+   * Adds warnings about the parts of a configuration file that Spring Boot would read differently
+   * or reject, such as {@code {cipher}} values and SpEL expressions.
    *
-   * @param read the file's sections, parsed in {@code dialect}, or by SmallRye's rules if that is
-   *     empty
+   * @param read the file's parsed properties, in sections such as YAML documents
+   * @param dialect the framework by whose rules the file was parsed; empty if it is unknown, in
+   *     which case SmallRye's rules were used
    */
   static void check(
       Syntax syntax,
@@ -105,8 +106,8 @@ final class SpringChecks {
             .filter(entry -> entry.value().toString().contains("#{"))
             .filter(entry -> !NULL.matcher(entry.value().toString()).matches())
             .toList();
-    // If there are many entries, give them all the same warning text. Equal warnings are merged
-    // into one line.
+    // If many properties contain a SpEL expression, give each the same warning, which names several
+    // of them. Equal warnings are merged, so the user sees one line instead of many.
     String all = "each of " + ShortList.of(found.stream().map(Entry::name).toList(), NAMES_MAX);
     for (Entry entry : found) {
       warnings.add(

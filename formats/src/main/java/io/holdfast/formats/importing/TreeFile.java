@@ -46,8 +46,9 @@ final class TreeFile {
   }
 
   /**
-   * Returns the file's properties, one section for each YAML document. In a file without nesting, a
-   * name with dots does not get the quotes that SmallRye Config would add.
+   * Returns the file's properties, one section for each YAML document. SmallRye Config normally
+   * quotes a YAML name with dots, so that {@code a.b} becomes {@code "a.b"}. In a file without
+   * nesting, this method leaves such a name unquoted.
    */
   List<Section> sections(List<Tree.Mapping> documents, Optional<Names> names) {
     return dialect == Dialect.SMALLRYE && isFlat(documents, names)

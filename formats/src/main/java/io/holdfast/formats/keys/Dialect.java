@@ -76,8 +76,11 @@ public enum Dialect {
   }
 
   /**
-   * Returns whether a name is one of the given properties, or an element of one of the given lists.
-   * The set holds results of {@link #unit} or {@link #visibleRoot}.
+   * Returns whether a property name is one of the given names, or an element of a list that is
+   * among them. For example, {@code hosts[0]} is in a set that contains {@code hosts}.
+   *
+   * @param units names of properties and whole lists, normalized by {@link #unit} or {@link
+   *     #visibleRoot}
    */
   public boolean isIn(Set<String> units, String name) {
     return this == SPRING ? SpringSources.isIn(units, visible(name)) : units.contains(root(name));
@@ -91,9 +94,11 @@ public enum Dialect {
   }
 
   /**
-   * Flattens parsed YAML or JSON documents into properties, one section for each document.
+   * Flattens parsed YAML or JSON documents into properties, and returns one section (a group of
+   * properties) for each document.
    *
-   * @param length the number of characters in the text that was parsed
+   * @param length the number of characters in the parsed text. It limits how large the result may
+   *     grow, because YAML aliases can expand a small file enormously
    */
   public List<Section> sections(List<Tree> trees, int length, Warnings warnings) {
     return this == SPRING

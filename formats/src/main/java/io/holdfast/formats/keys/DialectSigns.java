@@ -44,7 +44,10 @@ public final class DialectSigns {
   private DialectSigns() {}
 
   /**
-   * Infers the dialect from file contents or property names; empty if they suggest neither or both.
+   * Infers whether configuration is written for Spring Boot or SmallRye Config. Returns empty if
+   * the texts suggest neither or both.
+   *
+   * @param texts the contents of configuration files, or property names
    */
   public static Optional<Dialect> of(List<String> texts) {
     boolean spring = occurs(SPRING, texts, "spring", "eureka", "logging", "management");

@@ -7,7 +7,11 @@ import java.util.Comparator;
  * which Spring Boot lists properties. The highest-priority file and YAML document come first, and
  * their entries follow from top to bottom.
  *
+ * @param layer the rank of the layer that holds the file; a smaller number has higher priority
+ * @param fileProfile the rank of the profile in the file's name, as in {@code
+ *     application-prod.yaml}; a smaller number has higher priority
  * @param revision the revision at which the file was last changed
+ * @param sectionsAfter how many YAML documents follow the entry's own in the file
  * @param index the index of the entry within the file
  */
 public record EntryOrder(int layer, int fileProfile, long revision, int sectionsAfter, int index)

@@ -67,7 +67,10 @@ public final class JoinedLists {
     winners.putAll(joined);
   }
 
-  /** Joins the elements into one property, which is attributed to the element that changed last. */
+  /**
+   * Joins the values of a list's elements into one comma-separated value. The result carries the
+   * key and mod revision of the element that changed last.
+   */
   private static StoredProperty property(List<StoredClaim> elements) {
     List<StoredProperty> all = elements.stream().map(StoredClaim::property).toList();
     StoredProperty newest =

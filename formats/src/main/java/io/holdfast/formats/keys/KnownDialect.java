@@ -4,10 +4,12 @@ import java.util.Optional;
 
 /**
  * Which framework's rules (Spring Boot's or SmallRye Config's) an application follows, as far as
- * the store knows.
+ * the store knows. These rules are called its dialect.
  *
- * @param published the dialect that the application declares in its schema or an instance's report
- * @param presumed the fallback: the recorded dialect, or else one inferred from its stored names
+ * @param published the dialect according to the application's schema or a running instance
+ * @param presumed the fallback if none is published: the dialect that a command such as {@code
+ *     holdfast apply} has recorded in the store, or else one inferred from the application's
+ *     property names
  */
 public record KnownDialect(Optional<Dialect> published, Optional<Dialect> presumed) {
   public static final KnownDialect NONE = new KnownDialect(Optional.empty(), Optional.empty());

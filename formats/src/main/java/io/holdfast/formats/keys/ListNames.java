@@ -27,7 +27,10 @@ public final class ListNames {
 
   private ListNames() {}
 
-  /** The indexes in the name, the outermost first. */
+  /**
+   * Returns one element for each list index in a property name, from left to right. For example,
+   * {@code doors[1].colors[0]} has two.
+   */
   public static List<Element> elements(String name) {
     if (name.indexOf('[') < 0) {
       return List.of();

@@ -31,9 +31,9 @@ public final class Literals {
   }
 
   /**
-   * Escapes a text for MicroProfile Config implementations other than SmallRye, which support a
-   * backslash only before a {@code ${...}} reference. Empty and unclosed references are not
-   * escaped, because Helidon would keep the backslash.
+   * Escapes each {@code ${...}} in a text with a backslash, so that MicroProfile Config does not
+   * expand it. This is for implementations other than SmallRye, which know no other escape. An
+   * empty or unclosed reference gets no backslash, because Helidon would leave it in the value.
    */
   public static String escapeAsSpecified(String text) {
     int end = text.lastIndexOf('}') + 1;
@@ -41,7 +41,9 @@ public final class Literals {
   }
 
   /**
-   * Escapes a text for SmallRye Config 4, which reads escapes only in a value that has a reference.
+   * Puts a backslash before each backslash and dollar sign, so that SmallRye Config 4 reads the
+   * text unchanged. A text without the start of a {@code ${...}} reference is returned as it is,
+   * because that version does not process escapes in such a value.
    */
   public static String escapeWithBackslashes(String text) {
     return text.contains("${") ? text.replace("\\", "\\\\").replace("$", "\\$") : text;

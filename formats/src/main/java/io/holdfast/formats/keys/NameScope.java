@@ -16,8 +16,9 @@ public final class NameScope {
   private final String name;
 
   /**
-   * The scope's name in each normalized spelling. A property is in the scope if its normalized name
-   * starts with one of them.
+   * The property name that defines this scope, normalized in each of the ways in which SmallRye
+   * Config and Spring compare names. A property is in the scope if its normalized name starts with
+   * one of these.
    */
   private final List<String> starts;
 
@@ -26,7 +27,8 @@ public final class NameScope {
     this.name = name;
     String visible = SpringNames.visible(name);
     // Spring's normalization drops a segment without ASCII letters or digits, so that "title.é"
-    // becomes "title". Do not use that form then: it would match everything under "title".
+    // becomes "title". For such a name, do not use Spring's normalized form: the scope would
+    // wrongly include every property under "title".
     boolean shortened = SpringElement.parse(name).stream().anyMatch(SpringElement::isDropped);
     starts = List.of(segmented(name), visible, shortened ? visible : SpringNames.uniform(name));
   }
@@ -82,8 +84,9 @@ public final class NameScope {
    */
   public boolean overlaps(String start) {
     if (start.contains("[") || start.contains("]")) {
-      // With a bracket, as in "level[com.", the final dot may be inside a map key instead of ending
-      // a segment. Segments cannot be compared then, so compare only the letters and digits.
+      // In a prefix with a bracket, such as "level[com.", the final dot may be inside a map key
+      // instead of ending a segment. So do not compare segments. Instead, reduce the prefix and the
+      // scope's name to their letters and digits, and check whether one starts with the other.
       String own = SpringNames.letters(name);
       String other = SpringNames.letters(start);
       return own.startsWith(other) || other.startsWith(own);

@@ -21,7 +21,10 @@ public final class Precedence {
    */
   private final Map<String, StoredClaim> wholeLists = new HashMap<>();
 
-  /** For each list, the highest-priority plain key that sets its element 0. */
+  /**
+   * Maps a list's name, such as {@code hosts}, to the highest-priority value for its first element
+   * that has a key of its own, such as {@code hosts[0]}. Entries of stored files do not count.
+   */
   private final Map<String, StoredClaim> indexedKeys = new HashMap<>();
 
   private Precedence(List<StoredClaim> claims) {
@@ -38,7 +41,11 @@ public final class Precedence {
     }
   }
 
-  /** Returns the winning value for each property name, by SmallRye's rules. */
+  /**
+   * Returns the value that wins for each property name, by SmallRye Config's rules of precedence.
+   *
+   * @param claims the competing values; each is a value that one stored key gives one property
+   */
   public static Map<String, StoredClaim> winners(List<StoredClaim> claims) {
     if (claims.size() == 1 && !claims.get(0).name().endsWith("]")) {
       return Map.of(claims.get(0).name(), claims.get(0));

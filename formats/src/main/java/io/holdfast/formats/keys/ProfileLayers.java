@@ -22,13 +22,15 @@ public record ProfileLayers(String application, String rest) {
   }
 
   /**
-   * Returns the mapping from a key prefix to the corresponding prefixes of its profiles.
+   * Returns an object that gives the profile-specific counterparts of a key prefix, such as {@code
+   * config/shop,dev/db/} for {@code config/shop/db/}.
    *
-   * @param layer the application's key prefix, such as {@code config/shop/}, if the user has named
-   *     it
-   * @return empty if the prefix is empty, already belongs to a profile, or is {@linkplain
+   * @param folder the key prefix
+   * @param layer the part of it that belongs to the application, such as {@code config/shop/}, if
+   *     the user has named it
+   * @return empty if {@code folder} is empty, already belongs to a profile, or is {@linkplain
    *     #isAmbiguous ambiguous}
-   * @throws IllegalArgumentException if the prefix does not start with {@code layer}
+   * @throws IllegalArgumentException if {@code folder} does not start with {@code layer}
    */
   public static Optional<ProfileLayers> of(String folder, Optional<String> layer) {
     String application = layer.map(ProfileLayers::asFolder).orElse(folder);
@@ -49,9 +51,9 @@ public record ProfileLayers(String application, String rest) {
   }
 
   /**
-   * Returns whether it is unclear which application a key prefix belongs to. {@code config/a/b/}
-   * may hold some keys of the application {@code a}, or the application {@code b} of a team {@code
-   * a}.
+   * Returns whether it is unclear which application a key prefix belongs to, because it has more
+   * than one segment after {@code config/}. For example, {@code config/shop/db/} may hold the
+   * database keys of the application shop, or all keys of an application db of the team shop.
    */
   public static boolean isAmbiguous(String folder) {
     return folder.startsWith(Layer.DEFAULT_ROOT)

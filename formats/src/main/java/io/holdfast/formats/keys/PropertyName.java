@@ -27,7 +27,8 @@ public final class PropertyName {
   }
 
   /**
-   * Returns whether a name or path has no quote, no backslash and no empty segment, as is usual.
+   * Returns whether a property name or key needs no special parsing, which is the usual case. That
+   * is so if it has no quote, no backslash, and no empty segment when split at {@code separator}.
    */
   private static boolean isSimple(String text, char separator) {
     char previous = separator;
@@ -44,8 +45,9 @@ public final class PropertyName {
   }
 
   /**
-   * Converts a key to the property name that earlier releases gave it, in which {@code \/} was not
-   * unescaped to a slash. The result is empty if the current name is the same.
+   * Returns the property name that earlier releases derived from a key that contains an escaped
+   * slash, {@code \/}. They kept the backslash in the name, whereas this release removes it.
+   * Returns empty if both give the same name.
    */
   static Optional<String> withEscapes(String path) {
     return path.indexOf('\\') >= 0 && path.contains("\\/")
@@ -73,7 +75,10 @@ public final class PropertyName {
         .findFirst();
   }
 
-  /** The parts of a name between its dots, with their quotes and backslashes. */
+  /**
+   * Splits a property name at the dots that are neither quoted nor escaped. Quotes and backslashes
+   * are kept: {@code a."b.c"} gives {@code a} and {@code "b.c"}.
+   */
   public static List<String> segments(String name) {
     List<String> segments = new ArrayList<>();
     int start = 0;
@@ -99,7 +104,10 @@ public final class PropertyName {
     return path.toString();
   }
 
-  /** Skips one character, an escape sequence or a quoted part. */
+  /**
+   * Returns the index after the item that starts at {@code index} in a property name. An item is a
+   * backslash with the character after it, a whole quoted part, or else a single character.
+   */
   private static int next(String name, int index) {
     int end = index + 1;
     if (name.charAt(index) == '\\') {

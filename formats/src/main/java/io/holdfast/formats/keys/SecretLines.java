@@ -74,7 +74,8 @@ public final class SecretLines {
     for (MatchResult user : Secrets.userInfos(lowercase)) {
       add(at, user.start() + (user.group().startsWith("://") ? "://".length() : 0), user.end() - 1);
     }
-    // Mask any other secret in the line, such as one whose name has invisible characters.
+    // A fallback: if the line contains a secret that the checks above did not locate, such as one
+    // whose name has invisible characters, mask the whole line after its indentation.
     if (spans[at] == null && !STRUCTURE.matcher(line).matches() && form < 0 && Secrets.isIn(line)) {
       maskRest(at, indentOf(at));
     }
@@ -125,8 +126,8 @@ public final class SecretLines {
       return until(
           at, next -> indentOf(next) <= indent && lines.get(next).matches("\\s*[]}].*\r?"));
     }
-    // If the line has no value of its own, as in "name: DB_PASSWORD", the value follows on later
-    // lines.
+    // If nothing follows the secret's name on its line, its value is on later lines. For example,
+    // in a Kubernetes env list, the line "name: DB_PASSWORD" is followed by "value: ...".
     boolean open = value.isEmpty() || value.equals(",");
     int column = open ? indent : firstIndex(lines.get(at), c -> c != '-' && c > ' ');
     Pattern sibling = lines.get(at).stripTrailing().endsWith(":") ? ELEMENT : VALUE_ENTRY;

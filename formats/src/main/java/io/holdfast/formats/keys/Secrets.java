@@ -54,7 +54,8 @@ public final class Secrets {
       Pattern.compile(WORDS + "|" + LAST_WORDS + "(?=$|" + VALUE + ")");
 
   /**
-   * A pattern for the rest of a name followed by the value true or false, which is never a secret.
+   * A pattern for what follows a word such as {@code password} in a boolean setting, such as {@code
+   * -required=true} in {@code password-required=true}. A boolean value is never a secret.
    */
   private static final String SWITCH =
       "[\\w.-]{0,100}+[\"']?[ \\t]{0,20}+[:=>][ \\t]{0,20}+[\"']?(?:true|false)[\"']?[ \\t]{0,20}+"
@@ -88,8 +89,9 @@ public final class Secrets {
       Pattern.compile("(?:" + IN_TEXT.pattern() + ")[\\w.\\[\\]\"' \\t-]{0,100}[:=]");
 
   /**
-   * The user information of a URL, also of a malformed one whose password has blanks or slashes;
-   * the forms {@code jdbc:oracle:thin:user/password@host} and {@code user:password@host}.
+   * Matches the credentials before the {@code @} in a URL, even in a malformed one whose password
+   * has spaces or slashes. Also matches them in {@code jdbc:oracle:thin:user/password@host} and
+   * {@code user:password@host}.
    */
   private static final Pattern USER_INFO =
       Pattern.compile(
@@ -138,8 +140,9 @@ public final class Secrets {
   }
 
   /**
-   * Whether a value contains a named secret, a URL with credentials, or a token. The name of a
-   * feature flag in flagd's definitions does not count.
+   * Returns whether a value contains a secret, such as {@code password=x}, a URL with credentials
+   * or an access token. In a flagd document of feature flags, a flag's name alone does not count,
+   * even if it has a word such as {@code password}.
    */
   public static boolean isIn(String value) {
     return isInText(value)
@@ -165,8 +168,11 @@ public final class Secrets {
   }
 
   /**
-   * Returns whether a sibling property marks a property as a secret: the {@code name} beside a
-   * {@code value}, as in a list of environment variables, or the {@code kty} of a JSON Web Key.
+   * Returns whether a sibling property shows that a property holds a secret. {@code env[0].value}
+   * does if {@code env[0].name} is a name such as {@code DB_PASSWORD}. A private member of a JSON
+   * Web Key, such as {@code jwk.d}, does if {@code jwk.kty} is set.
+   *
+   * @param valuesOf returns the values of the property with a given name; none if it is not set
    */
   public static boolean isLabeled(String name, Function<String, List<String>> valuesOf) {
     String group = name.substring(0, name.lastIndexOf('.') + 1);
@@ -209,9 +215,11 @@ public final class Secrets {
   }
 
   /**
-   * Whether the name of a key, or any of its values, shows that it holds a secret.
+   * Returns whether a store key holds a secret, judging by its name and its values. A name such as
+   * {@code password} does not count if all values are {@code true} or {@code false}.
    *
-   * @param path the key, without its layer's prefix, such as {@code config/shop/}
+   * @param path the key relative to its layer, such as {@code db/password} for {@code
+   *     config/shop/db/password}
    */
   public static boolean isKey(String path, Stream<String> values) {
     List<String> all = values.toList();
@@ -220,8 +228,9 @@ public final class Secrets {
   }
 
   /**
-   * Tests a text in lower case, with and without its non-ASCII characters. Spring ignores those in
-   * a name, so they must not hide a word.
+   * Returns whether the lower-cased text passes a test, either as it is or with its non-ASCII
+   * characters removed. Spring ignores such characters in a property name, so one in the middle of
+   * {@code password} must not keep that word from being recognized.
    */
   private static boolean inAnyForm(String text, Predicate<String> test) {
     String lowercase = text.toLowerCase(Locale.ROOT);

@@ -34,9 +34,10 @@ public final class SpecifiedNames {
   }
 
   /**
-   * Converts a key's path to a REST Client or Fault Tolerance property name; empty if it is
-   * neither. For example, both {@code com/acme/Api/mp-rest/url} and {@code
-   * com.acme.Api/mp-rest/url} give the latter.
+   * Converts a key, relative to its layer, to the name of a MicroProfile REST Client or Fault
+   * Tolerance property; empty if it is neither. Such names contain both dots and slashes. For
+   * example, the key {@code com/acme/Api/mp-rest/url} gives {@code com.acme.Api/mp-rest/url}, and a
+   * key that is already written that way stays as it is.
    */
   public static Optional<String> of(String path) {
     if (!mayBeOne(path)) {
@@ -56,8 +57,9 @@ public final class SpecifiedNames {
   }
 
   /**
-   * Rules out most paths without splitting them. A match needs a segment that starts with {@code
-   * mp-rest}, or with a capital as {@code Retry} does.
+   * Quickly checks whether a key could name a MicroProfile REST Client or Fault Tolerance property.
+   * Such a key has a segment that starts with {@code mp-rest}, or with a capital letter, as the
+   * annotation name {@code Retry} does.
    */
   private static boolean mayBeOne(String path) {
     for (int start = 0, slash; (slash = path.indexOf('/', start)) >= 0; start = slash + 1) {

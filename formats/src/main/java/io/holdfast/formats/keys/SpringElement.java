@@ -27,7 +27,8 @@ public record SpringElement(String written, String uniform) {
   public static List<SpringElement> parse(String name) {
     List<SpringElement> elements = new ArrayList<>();
     int start = 0;
-    // The bracket depth. After a stray ']' it is negative, so the next '[' starts no element.
+    // The nesting depth of square brackets. After an unmatched ']' it is negative, so the next '['
+    // does not start a bracketed segment such as [0].
     int open = 0;
     boolean inBrackets = false;
     for (int index = 0; index < name.length(); index++) {
@@ -105,8 +106,9 @@ public record SpringElement(String written, String uniform) {
   }
 
   /**
-   * Returns the element normalized like {@code uniform}, but with its visible non-ASCII characters
-   * kept. An element that has only punctuation is returned as written.
+   * Returns this name segment in Spring's normalized form, such as {@code maxsize} for {@code
+   * max-size}, but keeps the visible non-ASCII characters that Spring would drop. A segment that
+   * has only punctuation is returned as written.
    */
   String visible() {
     if (written.equals(uniform)) {

@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides which member the requests, watches and leases of one connection use, and how long they
- * wait for it (ADR 98). Events about unknown members are ignored. Thread-safe.
+ * Decides to which cluster member one connection sends its requests, watches and lease renewals,
+ * and how long they wait before they fail over. Events about unknown members are ignored.
+ * Thread-safe. For the design, see architecture decision record (ADR) 98.
  *
  * @param <M> identifies a member
  */
@@ -34,8 +35,9 @@ public final class FailoverPolicy<M> {
     int tier(M member);
 
     /**
-     * Returns the member's rank among those with the same {@link #tier}. A member that has timed
-     * out recently comes after the others of its tier, whatever this value is.
+     * Returns the member's secondary rank, which breaks ties between members with the same primary
+     * rank ({@link #tier}); lower is better. A member that has timed out recently comes after the
+     * others with its primary rank, whatever this method returns.
      */
     int priority(M member);
   }
@@ -65,8 +67,9 @@ public final class FailoverPolicy<M> {
     /** The member has responded to another request meanwhile. Requests move to another member. */
     SLOW,
     /**
-     * The member has sent nothing during the attempt. Requests and then streams move to another
-     * member, and the connection to this one is replaced.
+     * The member has sent nothing during the attempt that timed out. Requests move to another
+     * member, followed by the watch and lease streams. The connection to the silent member is
+     * replaced.
      */
     SILENT
   }
@@ -105,8 +108,9 @@ public final class FailoverPolicy<M> {
   private int expiringLeases;
 
   /**
-   * Whether a request has succeeded or timed out since the client started or was last idle. Until
-   * then the client does not wait for a slow handshake, because the member may be frozen.
+   * Whether a request has succeeded or timed out since the client started or was last idle. While
+   * this is false, the client fails over from a member that is slow to complete its connection
+   * handshake, because that member may be frozen.
    */
   private boolean pastFirstAttempt;
 
@@ -120,8 +124,8 @@ public final class FailoverPolicy<M> {
   private long troubleNanos;
   private Optional<Long> withoutMembersNanos = Optional.empty();
 
-  // The one member that STICKY balancing uses, and the member that last timed out. Each may be
-  // null.
+  // "kept" is the member that gets all requests under STICKY balancing. "lastTimedOut" is the
+  // member at which a request timed out most recently. Each may be null.
   private MemberState<M> kept;
   private MemberState<M> lastTimedOut;
 
@@ -294,8 +298,9 @@ public final class FailoverPolicy<M> {
     lastTimedOut = state;
     unverified.remove(member);
     if (timeout.last()) {
-      // The request has no time left, and fails. Avoid this member for a while, or the
-      // application's own retries might each be sent to it again.
+      // The request has used up its total timeout, and fails. Prefer other members for a while.
+      // Otherwise, if the application retries the request, each retry might go to this same member
+      // and time out too.
       state.avoidedEndNanos = nowNanos + RECENT_NANOS;
     } else {
       failed(state, nowNanos);
@@ -318,9 +323,9 @@ public final class FailoverPolicy<M> {
       return isPatient() && state.isConnecting(nowNanos) && !usedUpRequest;
     }
     long hadNanos = Math.min(nowNanos - timeout.beganNanos(), nowNanos - state.connectionNanos);
-    // Wait for a busy member for at most RENEWED_NANOS after the attempt began or the member last
-    // renewed a lease, whichever is later. That leaves time to renew the application's lease at
-    // another member.
+    // Limit how long the client waits for a busy member, so that time is left to renew the
+    // application's lease at another one. The limit is RENEWED_NANOS, counted from the start of the
+    // attempt or from the member's last successful lease renewal, whichever is later.
     boolean brief = Math.min(hadNanos, nowNanos - state.renewedNanos) < RENEWED_NANOS;
     return (brief && state.busyEndNanos - nowNanos > 0) || hadNanos < timeout.allowedNanos() / 2;
   }
@@ -408,7 +413,8 @@ public final class FailoverPolicy<M> {
 
   private Choice<M> soonest(long nowNanos) {
     if (members.isEmpty()) {
-      // DNS has not responded yet, or has returned no member.
+      // No member is known, because the DNS lookup is still running or has found none. Make the
+      // caller wait and choose again. The wait grows with the time spent without members.
       withoutMembersNanos = Optional.of(withoutMembersNanos.orElse(nowNanos));
       long waitedNanos = Math.max(0, nowNanos - withoutMembersNanos.get());
       return new Choice<>(null, Math.min(LOOKUP_NANOS_MAX, LOOKUP_NANOS_MIN + waitedNanos / 4));
@@ -452,9 +458,13 @@ public final class FailoverPolicy<M> {
   }
 
   /**
-   * Returns the member that this client should move back to: the first in its random order of the
-   * members. Empty if it already uses that one, or has seen a failure in the last tenth of the
-   * period. The caller tests the member, and then calls {@link #rebalance}.
+   * Returns the member that a connection with sticky balancing should move back to after a
+   * failover. That is the first of the best-ranked members, in this client's own random order. The
+   * caller sends it a test request, and then calls {@link #rebalance}.
+   *
+   * @param periodNanos the interval at which the caller makes this check
+   * @return empty if the connection already uses that member, or has seen a failure within the last
+   *     tenth of the interval
    */
   public synchronized Optional<M> rebalanceTarget(long periodNanos, long nowNanos) {
     if (kept == null || nowNanos - troubleNanos < periodNanos / 10) {
@@ -498,7 +508,14 @@ public final class FailoverPolicy<M> {
         : timeouts.connectNanos();
   }
 
-  /** Returns how long an attempt waits for its response before the next member is tried. */
+  /**
+   * Returns how long one attempt of a request waits for its response before the next member is
+   * tried. Returns {@link Long#MAX_VALUE} if there is no other member or the request must not be
+   * repeated.
+   *
+   * @param requestNanos the request's total timeout
+   * @param timeoutsBefore how many earlier attempts of the request have timed out
+   */
   public synchronized long attemptNanos(CallKind kind, long requestNanos, int timeoutsBefore) {
     if (members.size() <= 1) {
       return Long.MAX_VALUE;
@@ -513,8 +530,8 @@ public final class FailoverPolicy<M> {
 
   /**
    * Returns the minimum time to wait for a response once a request has reached a member, even if
-   * another timeout expires first. It is 0 except for a {@link CallKind#QUEUED} request, where a
-   * retry would lose its position in the member's queue.
+   * the usual timeout is shorter. It is 0 except for a request that waits in a queue on the member
+   * ({@link CallKind#QUEUED}), because a retry would lose its position in that queue.
    */
   public synchronized long guaranteedNanos(CallKind kind) {
     return kind == CallKind.QUEUED && isPatient() ? QUEUED_NANOS : 0;
@@ -560,8 +577,9 @@ public final class FailoverPolicy<M> {
     boolean undecided = false;
     for (MemberState<M> state : members.values()) {
       if (state.isConnecting(nowNanos)) {
-        // The TCP connect timeout has long passed, so the host must have accepted the connection
-        // and the handshake is still running. That counts as progress.
+        // If the connection attempt has outlasted twice the TCP connect timeout without failing,
+        // the host must have accepted it, and only the handshake is slow. Count that as a sign that
+        // the store is busy rather than unreachable.
         if (nowNanos - state.connectionNanos > 2 * timeouts.connectNanos()) {
           progressNanos = nowNanos;
         }

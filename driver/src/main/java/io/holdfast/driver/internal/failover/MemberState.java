@@ -13,8 +13,9 @@ final class MemberState<M> {
   final M member;
 
   /**
-   * An exponentially distributed random number, drawn once per member. Members are sorted by {@code
-   * draw / weight}, so that each client prefers them in its own random order.
+   * An exponentially distributed random number, drawn once for this member. The client sorts
+   * members by this number divided by their load-balancing weight. Each client thus prefers the
+   * members in its own random order.
    */
   private final double draw;
 

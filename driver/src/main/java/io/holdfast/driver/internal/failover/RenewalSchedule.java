@@ -24,8 +24,9 @@ public record RenewalSchedule(
   }
 
   /**
-   * Returns the pause before the next lease renewal: a third of the TTL, minus the time that the
-   * last renewal took or that a member may delay a batched one.
+   * Returns the pause before the next lease renewal. It is a third of the TTL, minus the longer of
+   * two times: how long the last renewal took, and how long a member may delay a renewal to batch
+   * it with others.
    */
   public long pauseNanos(long tookNanos) {
     return Math.max(0, ttlNanos / RENEWALS_PER_TTL - Math.max(delayNanos(), tookNanos));
@@ -41,9 +42,10 @@ public record RenewalSchedule(
   }
 
   /**
-   * Returns the timeout for a renewal on the shared, batched stream. It is longer if the store
-   * keeps the lease beyond its TTL, because failing over from a member that is only busy costs
-   * another member a TLS handshake.
+   * Returns the timeout for one attempt to renew a lease on the stream that batches renewals. If
+   * the store keeps the lease beyond its TTL while members fail, the client can afford a longer
+   * timeout. That avoids failing over from a member that is only busy, which would cost another
+   * member a TLS handshake.
    */
   public long batchedAttemptNanos() {
     long usual = timeouts.attemptNanos();

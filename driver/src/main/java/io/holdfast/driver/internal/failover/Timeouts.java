@@ -15,8 +15,9 @@ public record Timeouts(
   }
 
   /**
-   * Returns the pause before a broken watch is reopened. The first pause is random, up to {@code
-   * watchReturnNanos}, so that clients do not all return at once; later ones back off.
+   * Returns the pause in nanoseconds before a broken watch is reopened. The first pause is a random
+   * time up to the configured maximum, {@code watchReturnNanos}, so that clients do not all
+   * reconnect at once. Later pauses follow an exponential backoff.
    */
   public long watchPauseNanos(int failuresBefore, RandomGenerator random) {
     return failuresBefore == 0

@@ -34,7 +34,10 @@ final class EventReader {
     this.nextRevision = nextRevision;
   }
 
-  /** Decodes the event message that the reader has entered, and adds it to {@code changes}. */
+  /**
+   * Decodes one watch event from the protobuf message that the {@link FieldReader} is positioned
+   * in, and adds it to {@code changes}. An event older than the next expected revision is skipped.
+   */
   void read(Changes changes) throws IOException {
     WatchEvent.Type type = WatchEvent.Type.PUT;
     KeyValue present = null;

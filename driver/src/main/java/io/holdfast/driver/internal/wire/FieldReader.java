@@ -97,7 +97,10 @@ final class FieldReader {
     limit = position + (int) length;
   }
 
-  /** Skips the rest of the entered message, and returns the number of bytes skipped. */
+  /**
+   * Skips the unread bytes of the length-delimited field that is being read, such as a nested
+   * message, and returns their number.
+   */
   int rest() {
     int rest = limit - position;
     position = limit;

@@ -9,13 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Decodes the states of running instances. */
+/**
+ * Decodes the store's response about running application instances, which says what state each
+ * configuration property has on them, such as applied or rejected.
+ */
 public final class InstanceMessages {
   private InstanceMessages() {}
 
   /**
-   * Decodes the property states of the instances that have the requested profiles. To save memory,
-   * states that apply to the same instances share one list of names.
+   * Converts a response to the states, such as applied or rejected, that each property has on the
+   * running application instances. Only instances with the requested profiles are included. Each
+   * state lists the names of its instances; to save memory, equal lists are shared.
    */
   public static InstanceStates states(InstancesResponse response) {
     List<List<String>> sets =

@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Decodes key-value pairs directly into the driver's type, copying each key and value once. The
- * generated classes would copy both twice.
+ * Decodes protobuf key-value messages directly into the driver's {@link KeyValue}, copying each key
+ * and value once. Going through the classes that protoc generates would copy both twice.
  */
 final class KeyValueReader {
   /**
-   * The field tags of the protobuf {@code KeyValue} message, whose name clashes with the driver's
-   * class.
+   * This constant and the following ones are the field tags of etcd's protobuf {@code KeyValue}
+   * message. A tag is the field number, shifted left by three bits, plus the wire type.
    */
   private static final int KEY = 1 << 3 | WITH_LENGTH;
 
@@ -28,7 +28,9 @@ final class KeyValueReader {
   private final FieldReader in;
   private final byte[] namespace;
 
-  /** The offset of the last decoded value in the reader's window. */
+  /**
+   * The offset, in the {@link FieldReader}'s buffer, of the value of the key that was decoded last.
+   */
   private int valueAt;
 
   private int valueLength;
@@ -43,7 +45,7 @@ final class KeyValueReader {
     this.namespace = namespace;
   }
 
-  /** Decodes the key-value message that the reader has entered. */
+  /** Decodes the protobuf key-value message that the {@link FieldReader} is positioned in. */
   KeyValue read() throws IOException {
     int keyAt = in.position();
     int keyLength = 0;

@@ -28,8 +28,10 @@ public final class PreviewMessages {
   private PreviewMessages() {}
 
   /**
-   * Encodes a preview request. Leaves out {@link Plan.Options}, which select the applications and
-   * profiles that the preview covers.
+   * Builds the protobuf request for a preview, which is a dry run of writes. The caller must still
+   * set the {@link Plan.Options}, which select the applications and profiles to report on.
+   *
+   * @param revisions the writes to preview; each inner list holds the changes of one revision
    */
   public static PreviewRequest.Builder request(
       List<List<KeyChange>> revisions, Preview.Options options) {

@@ -59,9 +59,9 @@ public final class RangeMerger {
     }
 
     /**
-     * Returns whether a read of the range ({@code probe}) shows that the watch has delivered all
-     * events. That is so if no key is newer than the received events, and the number of keys is as
-     * expected, which rules out deletions.
+     * Returns whether a read of this key range proves that its watch has no undelivered events. No
+     * key in the result may be newer than the events received, which rules out missed puts. The
+     * number of keys must be as expected, which rules out missed deletions.
      */
     boolean matches(RangeResult probe) {
       return probe.count() == keys
@@ -76,8 +76,11 @@ public final class RangeMerger {
   private Map<KeyRange, Page> probed = Map.of();
 
   /**
-   * Creates a merger for ranges that do not overlap, given their current keys. Call {@link
-   * #restart} before adding events.
+   * Creates a merger for the watch events of several key ranges. Call {@link #restart} before
+   * adding events.
+   *
+   * @param ranges the watched key ranges, which must not overlap
+   * @param listing all keys that currently exist in those ranges
    */
   public RangeMerger(List<KeyRange> ranges, List<KeyValue> listing) {
     this.parts = ranges.stream().map(Part::new).toList();
@@ -102,7 +105,12 @@ public final class RangeMerger {
     probed = Map.of();
   }
 
-  /** Adds the events of one message for the range with the given index. */
+  /**
+   * Buffers the events of one watch response.
+   *
+   * @param range the index of the watched key range, in the list given to the constructor
+   * @param moreFragments whether the server has split the response, and more of it follows
+   */
   public void add(int range, Changes arrived, boolean moreFragments) {
     Part part = parts.get(range);
     Changes whole = part.assembler.add(arrived, moreFragments).orElseGet(Changes::new);
@@ -137,9 +145,10 @@ public final class RangeMerger {
   }
 
   /**
-   * Returns a read for each range whose watch may still have events up to the revision {@link
-   * #latest}. Each read gets the number of keys in the range, and its newest key if that key's
-   * event has not arrived.
+   * Returns read requests that check whether the watches of quiet key ranges still have events to
+   * deliver. There is one request for each range that is not known to be up to date at the newest
+   * revision seen ({@link #latest}). It reads the number of keys in the range, and the newest key
+   * that changed after the events received so far, if any.
    */
   public List<RangeRequest> probes() {
     return parts.stream()
@@ -157,8 +166,11 @@ public final class RangeMerger {
   }
 
   /**
-   * Records the results of the range reads from {@link #probes}, which check whether a watch still
-   * has events to deliver up to {@code revision}. The results stay valid while more events arrive.
+   * Records the responses to the read requests from {@link #probes}. They show whether the watch of
+   * a key range still has events to deliver, and stay valid while more events arrive.
+   *
+   * @param revision the revision at which the ranges were read
+   * @param results the response for each range
    */
   public void probed(long revision, Map<KeyRange, Page> results) {
     probedRevision = revision;
@@ -170,9 +182,9 @@ public final class RangeMerger {
    * events.
    */
   public Optional<Changes> take() {
-    // The range reads from probes() check whether the watches have delivered all events up to
-    // probedRevision. Advance only if that is true for every range: the reads say nothing about
-    // earlier revisions, so there is no partial progress.
+    // "probed" holds reads of the watched key ranges at probedRevision. If they show that no watch
+    // has undelivered events, mark all ranges as up to date at that revision. If any watch is still
+    // behind, mark none: the reads prove nothing about earlier revisions.
     if (!probed.isEmpty() && parts.stream().allMatch(this::isConfirmed)) {
       probed = Map.of();
       allProgressed(probedRevision);
@@ -197,7 +209,9 @@ public final class RangeMerger {
     return part.complete >= probedRevision || part.matches(probed.get(part.range).result());
   }
 
-  /** Returns the revision up to which the events of all ranges have arrived. */
+  /**
+   * Returns the highest revision up to which every watched key range has received all its events.
+   */
   public long complete() {
     long complete = Long.MAX_VALUE;
     for (Part part : parts) {
@@ -206,12 +220,15 @@ public final class RangeMerger {
     return complete;
   }
 
-  /** Returns the highest revision of which events have arrived. */
+  /** Returns the revision of the newest watch event received, in any of the watched key ranges. */
   public long latest() {
     return latest;
   }
 
-  /** Returns about how much memory the events take that are held back; 0 if there are none. */
+  /**
+   * Returns the approximate memory size of the buffered watch events, which wait until the other
+   * key ranges have caught up with their revision; 0 if there are none.
+   */
   public long heldBytes() {
     return heldBytes;
   }

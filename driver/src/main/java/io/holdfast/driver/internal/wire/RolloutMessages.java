@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 public final class RolloutMessages {
   private RolloutMessages() {}
 
-  /** Encodes a change. */
+  /** Converts a put or delete of a key to its protobuf message. */
   public static io.holdfast.api.holdfastpb.KeyChange message(KeyChange change) {
     io.holdfast.api.holdfastpb.KeyChange.Builder message =
         io.holdfast.api.holdfastpb.KeyChange.newBuilder()
@@ -56,7 +56,7 @@ public final class RolloutMessages {
         message.getMasked());
   }
 
-  /** Decodes keys. */
+  /** Converts keys from protobuf's byte strings to the driver's {@link Bytes}. */
   public static List<Bytes> keys(List<ByteString> keys) {
     return keys.stream().map(RolloutMessages::bytes).toList();
   }

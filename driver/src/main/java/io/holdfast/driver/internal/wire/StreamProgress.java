@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 public enum StreamProgress {
   /** The server sends a progress notification after events, without a request. */
   AFTER_EVENTS,
-  /** The server responds to a progress request, and never ahead of pending events. */
+  /**
+   * The server sends a progress notification when the client requests one, and only after all
+   * earlier events.
+   */
   ON_REQUEST,
   /** The server's progress response may overtake events, or its version is unknown. */
   UNRELIABLE;

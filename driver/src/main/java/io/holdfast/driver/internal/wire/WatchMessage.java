@@ -26,8 +26,9 @@ public final class WatchMessage {
   private static final int EVENTS = WatchResponse.EVENTS_FIELD_NUMBER << 3 | WITH_LENGTH;
 
   /**
-   * The protobuf tag of the response field that {@link #spreadMillis} returns. Only Holdfast sends
-   * the field, and only on streams that ask for a progress notification after events.
+   * The protobuf tag of a field that Holdfast adds to etcd's watch response. The field says over
+   * how many milliseconds application instances should spread their status reports. It is sent only
+   * on streams that ask for a progress notification after events.
    */
   private static final int SPREAD = 1000 << 3 | NUMBER;
 
@@ -127,7 +128,10 @@ public final class WatchMessage {
     return cancelReason;
   }
 
-  /** Returns whether the message contained events, even if all of them were skipped. */
+  /**
+   * Returns whether the server's message contained events, even if decoding dropped all of them as
+   * already delivered.
+   */
   public boolean hasEvents() {
     return eventful;
   }

@@ -11,14 +11,21 @@ public interface ClusterListener extends WatchListener {
   interface Cluster {
     long id();
 
-    /** Makes the connection use other clusters only while this one is unreachable. */
+    /**
+     * Makes the connection prefer this cluster. It uses the endpoints of other clusters only while
+     * this one is unreachable.
+     */
     void prefer();
 
     /** Makes the connection use this cluster only while all others are unreachable. */
     void avoid();
   }
 
-  /** Called before each {@link #onResync}, with the cluster whose keys were listed. */
+  /**
+   * Called before each {@link #onResync}, which delivers all keys of the watched range.
+   *
+   * @param listed the cluster from which those keys were read
+   */
   void onCluster(Cluster listed);
 
   /**

@@ -4,15 +4,16 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The keys of an application's locks, elections and service registrations. For the root {@code
- * config/}, the application shop and the profile prod, they are under:
+ * Builds the key prefixes of an application's locks, elections and service registrations. For the
+ * root {@code config/}, the application shop and the profile prod, locks and elections are under
+ * the first prefix below. A service registration has a key like the second.
  *
  * <pre>
  * holdfast/coordination/config/shop,prod/
  * holdfast/services/config/&#64;prod/shop/ID
  * </pre>
  *
- * @param root the key prefix of the application's layers
+ * @param root the key prefix under which applications store their configuration
  */
 public record CoordinationKeys(String root, String application) {
   /** The profile name that is used in the keys if the application has no active profile. */
@@ -25,9 +26,9 @@ public record CoordinationKeys(String root, String application) {
   public static final String LOCKS = "locks/";
 
   /**
-   * The key segment for an application's elections. Besides the elections, it has a key {@code
-   * elections/LEASE} for each candidate, which holds the name of the candidate's application
-   * instance.
+   * The key segment under which an application's elections are stored. Directly under it, each
+   * candidate also has a key {@code elections/<lease ID>}, whose value names the application
+   * instance that the candidate runs in.
    */
   public static final String ELECTIONS = "elections/";
 
@@ -50,8 +51,9 @@ public record CoordinationKeys(String root, String application) {
   }
 
   /**
-   * Returns the start of an election's name, up to and including {@code elections/}; an empty
-   * string if the election is not under {@code holdfast/coordination/}.
+   * Returns the key prefix that an election shares with the other elections of its application and
+   * profile. For example, the election {@code holdfast/coordination/config/shop,prod/elections/job}
+   * gives the same name without {@code job}. Returns an empty string for a name of any other form.
    */
   public static String electionsOf(String election) {
     int end = election.indexOf('/', election.indexOf(',')) + 1;
@@ -84,7 +86,10 @@ public record CoordinationKeys(String root, String application) {
     return services(profile) + "/" + escape(application) + "/";
   }
 
-  /** Whether the key belongs to the application's registrations in any profile. */
+  /**
+   * Returns whether a key is under the prefix at which this application's instances register for
+   * service discovery, in any profile.
+   */
   public boolean isInstance(String key) {
     int end = key.indexOf('/', services().length());
     return end >= 0 && key.startsWith(instances(key.substring(services().length(), end)));

@@ -26,7 +26,11 @@ public final class ExtendedList<E> extends AbstractList<E> implements RandomAcce
     return new ExtendedList<>(elements, extension);
   }
 
-  /** Works like {@link List#copyOf}, but keeps the extra object of an {@code ExtendedList}. */
+  /**
+   * Returns an immutable copy of a list, like {@link List#copyOf}. An {@code ExtendedList} is
+   * returned as it is, because a copy would lose the extra object that it carries beside its
+   * elements.
+   */
   public static <E> List<E> copyOf(List<E> list) {
     return list instanceof ExtendedList<?> ? list : List.copyOf(list);
   }

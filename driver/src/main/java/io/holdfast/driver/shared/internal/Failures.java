@@ -35,8 +35,10 @@ public final class Failures {
   }
 
   /**
-   * Adds the affected keys and a remedy to the message of a permission error. Other failures are
-   * only unwrapped.
+   * Converts a failure to a {@link HoldfastException}. For a permission error, the message also
+   * names the keys that were denied, and says how to get access to them.
+   *
+   * @param keys the key or key prefix that the failed request used
    */
   public static HoldfastException naming(String keys, Throwable failure) {
     HoldfastException known = known(failure);

@@ -27,7 +27,10 @@ public final class InstanceName {
     return ProcessHandle.current().pid() + "@" + host;
   }
 
-  /** Returns the {@code instance=} field with the URL-encoded name. */
+  /**
+   * Returns {@code instance=} followed by the URL-encoded name of an application instance. This
+   * text goes into the value of a key, such as a lock's, to show which instance owns it.
+   */
   public static String field(String name) {
     return FIELD + CoordinationKeys.escape(name);
   }

@@ -32,7 +32,13 @@ public final class LiteralSecrets {
     return written.apply(holder(key, written));
   }
 
-  /** Follows a chain of references from a key, and returns the name of the property at its end. */
+  /**
+   * Returns the name of the property that really holds a property's value. If {@code password} is
+   * set to just {@code ${DB_PASSWORD}}, that is {@code DB_PASSWORD}. Chains of such references are
+   * followed, and a property without one gives its own name.
+   *
+   * @param written looks up a property's value without expanding its expressions
+   */
   public static String holder(String key, Function<String, Optional<String>> written) {
     Set<String> visited = new HashSet<>();
     String name = key;

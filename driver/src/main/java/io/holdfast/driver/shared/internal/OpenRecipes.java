@@ -26,8 +26,9 @@ public final class OpenRecipes {
   private volatile Optional<String> instance = Optional.empty();
 
   /**
-   * Returns the registry of a connection's open locks, candidates and registrations. A connection
-   * of another driver gets a new, unattached registry, so nothing closes them.
+   * Returns the registry that tracks a connection's open locks, election candidates and service
+   * registrations. A third-party {@link Connection} implementation has none. It gets a new
+   * registry, whose entries are not closed with the connection.
    */
   public static OpenRecipes of(Connection connection) {
     try {
@@ -62,8 +63,8 @@ public final class OpenRecipes {
   }
 
   /** Makes {@link #close} wait for a pending request that releases a key. */
-  @SuppressWarnings("FutureReturnValueIgnored") // The outcome can be ignored: if the request fails,
-  // the lease expires.
+  @SuppressWarnings("FutureReturnValueIgnored") // If the release fails, the key is still deleted
+  // when its lease expires.
   public void addPending(CompletionStage<Void> request) {
     CompletableFuture<?> ended = request.exceptionally(failure -> null).toCompletableFuture();
     add(ended, ended::join);

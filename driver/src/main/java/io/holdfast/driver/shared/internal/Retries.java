@@ -37,7 +37,10 @@ public final class Retries {
         || failure.errorState() == ErrorState.INVALID_AUTHORISATION;
   }
 
-  /** Returns the pause before the next attempt, and logs the first refusal. */
+  /**
+   * Returns the pause before a failed request is retried. The first authentication or permission
+   * error is also logged as a warning.
+   */
   public long pauseMillis(HoldfastException failure) {
     if (!isRefusal(failure)) {
       return OUTAGE_MILLIS;

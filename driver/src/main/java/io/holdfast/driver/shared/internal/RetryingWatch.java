@@ -87,9 +87,9 @@ public final class RetryingWatch implements Watch {
       last = current;
     }
     last.close();
-    // If this was closed during the pause before a retry, there is no open watch to call the
-    // listener's onClosed. resume() then opens one and closes it at once, so that onClosed is
-    // called on a callback thread.
+    // The listener must still get its onClosed call, on a callback thread. If close() is called
+    // during the pause before a retry, no underlying watch is open to make that call. In that case,
+    // resume() opens a watch and closes it at once.
     resume();
   }
 

@@ -34,7 +34,7 @@ public final class ServiceCache {
     return reader.apply(name);
   }
 
-  /** Saves a text in the background. */
+  /** Saves a text under a name in the application's local cache, in the background. */
   public void write(String name, String text) {
     writer.accept(name, text);
   }

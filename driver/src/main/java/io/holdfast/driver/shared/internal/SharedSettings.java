@@ -100,9 +100,11 @@ public record SharedSettings(
   }
 
   /**
-   * Returns the profile whose instances share locks, elections and services.
+   * Returns the profile, such as {@code prod}, within which the application's instances share
+   * locks, elections and services.
    *
-   * @throws IllegalStateException if unrelated instances could end up with the same locks
+   * @throws IllegalStateException if the application has no name, or if there are several candidate
+   *     profiles; unrelated instances could otherwise end up sharing locks
    */
   public String checkedProfile() {
     if (application.isEmpty()) {

@@ -52,9 +52,13 @@ public interface StartCalls {
   record Advice(String verdict, long round, long revision, List<KeyValue> keys) {}
 
   /**
-   * Reports that a startup attempt begins, and returns which values to start with. Fails with
-   * {@code NOT_SUPPORTED} if the attempt has {@code sharedLayers} and the member is too old to know
-   * them.
+   * Reports that an application is about to start, and returns which configuration values it should
+   * start with. Fails with {@code NOT_SUPPORTED} if the attempt names shared layers (properties
+   * that several applications use) and the member is too old to support them.
+   *
+   * @param round when asking again after the verdict {@code WAIT}, the round of that response
+   * @param waited when asking again after {@code WAIT}, whether other startup attempts that have
+   *     not reported their outcome by now count as failed
    */
   Advice begin(Attempt attempt, long round, boolean waited);
 
@@ -67,7 +71,8 @@ public interface StartCalls {
   void ended(Attempt attempt);
 
   /**
-   * Reports a successful start, so that the store can update the values that it falls back to.
+   * Reports that an application has started successfully. The store can then keep its configuration
+   * values for later starts to fall back to.
    *
    * @param allValues true if the application started with exactly the values that the store had at
    *     {@code revision}. False if it started with a rollout's changes and only those are known to
@@ -75,6 +80,9 @@ public interface StartCalls {
    */
   void confirm(Attempt attempt, long revision, boolean allValues);
 
-  /** Whether the store can purge an application's earlier values, which etcd cannot. */
+  /**
+   * Returns whether the store can erase the old values of an application's keys from its history.
+   * Plain etcd cannot.
+   */
   boolean canPurge();
 }

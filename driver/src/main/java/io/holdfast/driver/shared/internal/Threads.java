@@ -36,12 +36,14 @@ public final class Threads {
   }
 
   /**
-   * Waits for a result, such as an acquired lock, until the timeout. If the first attempt to get it
-   * is still in progress by then, waits for that attempt too.
+   * Waits up to {@code timeout} for an asynchronous result, such as an acquired lock. If the first
+   * attempt to get it is still in progress by then, also waits for that attempt. Even a zero
+   * timeout thus gets a lock that is free.
    *
    * @param attempted a latch that opens when the first attempt has failed or has to wait, or when
    *     the result is complete
-   * @throws TimeoutException also if the store turns out to be unreachable after the timeout
+   * @throws TimeoutException if there is no result in time, or if the first attempt fails after the
+   *     timeout with a transient error, such as an unreachable store
    */
   public static <T> T awaitAttempt(
       CompletableFuture<T> result, CountDownLatch attempted, Duration timeout)
