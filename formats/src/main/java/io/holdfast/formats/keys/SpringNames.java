@@ -25,9 +25,10 @@ public final class SpringNames {
   }
 
   /**
-   * Normalizes a name like {@link #uniform}, but keeps visible non-ASCII characters and segments
-   * that have only punctuation. Such names need separate values: {@code title.é} and {@code
-   * title.ü} are both {@code title} to the binder, but a placeholder finds each of them.
+   * Normalizes a property name like {@link #uniform}, but keeps visible non-ASCII characters, and
+   * segments that have only punctuation. Use it where such names must keep separate values.
+   * Spring's binder treats both {@code title.é} and {@code title.ü} as {@code title}, but the
+   * placeholders {@code ${title.é}} and {@code ${title.ü}} find different values.
    */
   public static String visible(String name) {
     return join(name, SpringElement::visible);

@@ -58,8 +58,9 @@ public final class SpringSources {
   }
 
   /**
-   * Returns the names in {@code weaker} that are overridden because {@code stronger} replaces the
-   * whole list that they belong to.
+   * Returns the property names of a lower-priority source ({@code weaker}) that belong to a list
+   * which a higher-priority source ({@code stronger}) replaces as a whole. For example, {@code
+   * hosts[2]} is returned if the higher-priority source sets {@code hosts[0]}.
    */
   public static Set<String> replacedLists(Collection<String> weaker, Collection<String> stronger) {
     Set<String> lists = new HashSet<>();
@@ -85,8 +86,9 @@ public final class SpringSources {
   }
 
   /**
-   * Returns the normalized names that this name overrides in a lower-priority source: with and
-   * without its non-ASCII characters.
+   * Returns the two normalized forms of a property name, with and without its non-ASCII characters.
+   * The property overrides both in a lower-priority source: {@code title.é} overrides {@code
+   * title.é} and {@code title}.
    */
   private static Stream<String> overriddenBy(String name) {
     return Stream.of(SpringNames.visible(name), SpringNames.uniform(name));

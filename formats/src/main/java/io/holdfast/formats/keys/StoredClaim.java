@@ -10,8 +10,8 @@ import java.util.Comparator;
  */
 public record StoredClaim(Rank rank, String name, StoredProperty property) {
   /**
-   * The value of a profile component of {@link Rank} if no profile applies. It has the lowest
-   * priority.
+   * The number that {@link Rank#profile} or {@link Rank#fileProfile} has for a value that is not
+   * tied to a profile. Smaller numbers win, so such a value loses to one for an active profile.
    */
   public static final int NO_PROFILE = Integer.MAX_VALUE;
 

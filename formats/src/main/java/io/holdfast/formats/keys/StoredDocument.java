@@ -114,8 +114,10 @@ public record StoredDocument(Syntax syntax, String prefix, Optional<String> prof
   }
 
   /**
-   * Returns the full property name for an entry of this stored file, which is the entry's name
-   * after {@link #prefix}.
+   * Returns the full property name for an entry of this stored file, by putting {@link #prefix}
+   * before the entry's name: {@code port} with the prefix {@code db.} gives {@code db.port}. The
+   * result is empty for an entry without a name, and for an element of a top-level list if there is
+   * no prefix.
    */
   public Optional<String> name(String entry) {
     // A profile prefix stays in front: the entry %dev.port with the prefix "db." gives

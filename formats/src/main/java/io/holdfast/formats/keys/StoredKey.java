@@ -73,7 +73,14 @@ public final class StoredKey {
     this(key, layerLength, stored, documents, Dialect.SMALLRYE);
   }
 
-  /** Creates a reader for a key and its value, by the rules of the given dialect. */
+  /**
+   * Creates a reader for the properties that a key and its value set.
+   *
+   * @param layerLength the length in bytes of the key's layer prefix, such as {@code config/shop/}
+   * @param documents whether a value that is a whole file, such as {@code application.yaml}, is
+   *     expanded into properties
+   * @param dialect whether Spring's or SmallRye's rules apply
+   */
   public StoredKey(
       Octets key, int layerLength, StoredValue stored, boolean documents, Dialect dialect) {
     this.dialect = dialect;
@@ -125,8 +132,8 @@ public final class StoredKey {
   }
 
   /**
-   * Like {@link #sections}, but returns no sections instead of throwing if the stored file is
-   * invalid.
+   * Returns the parsed sections (YAML documents) of the configuration file that this key holds.
+   * Unlike {@link #sections}, it returns an empty list instead of throwing if the file is invalid.
    */
   public List<Section> validSections() {
     try {
@@ -137,9 +144,10 @@ public final class StoredKey {
   }
 
   /**
-   * Returns the entries of the file that this key holds, from all its YAML documents, each under
-   * its full property name. An entry that earlier releases named differently is returned under that
-   * name too. An invalid file has no entries.
+   * Returns the entries of the configuration file that this key holds, from all its YAML documents,
+   * each under its full property name. If earlier Holdfast releases derived a different property
+   * name for an entry, the entry is returned a second time under that name. An invalid file has no
+   * entries.
    */
   public Stream<Entry> entries() {
     return validSections().stream()
@@ -286,9 +294,12 @@ public final class StoredKey {
     }
 
     /**
-     * Adds a property value, with the prefixes of active profiles removed from its name. The
-     * framework sees all layers as one config source, in which {@code %prod.name} always overrides
-     * {@code name}. With the prefix, a low-priority layer could thus override a high-priority one.
+     * Adds a property value, after removing the prefixes of active profiles from its name: if
+     * {@code prod} is active, {@code %prod.port} is added as {@code port}. The framework sees all
+     * layers as one config source, in which {@code %prod.port} always overrides {@code port}. If
+     * the prefix were kept, a low-priority layer could therefore override a high-priority one.
+     *
+     * @param written the property's name as it is stored, with any profile prefixes
      */
     void add(Rank rank, String written, StoredProperty property) {
       String name = spring ? SpringNames.unquoted(written) : written;
@@ -306,8 +317,10 @@ public final class StoredKey {
         effective = effective.withProfile(profile.getAsInt());
         plain = plain.substring(prefix.get().end());
       }
-      // Hide these from Spring: it would bind %dev.name as dev.name, and it rejects activation
-      // properties such as on-profile in an imported source.
+      // For Spring, leave two kinds of name out of the list of property names. One is a name with
+      // an inactive profile's prefix, because Spring would bind %dev.name as dev.name. The other is
+      // an activation property such as spring.config.activate.on-profile, which Spring rejects in
+      // an imported source.
       boolean hidden = spring && (ProfileNames.length(plain) > 0 || Section.isActivation(plain));
       all.add(
           new StoredClaim(

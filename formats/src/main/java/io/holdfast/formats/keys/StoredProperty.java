@@ -67,8 +67,9 @@ public final class StoredProperty {
   }
 
   /**
-   * Returns a copy that is marked as literal, so that applications read exactly {@code text}. This
-   * property's {@link #value} must already be the escaped form of that text.
+   * Returns a copy that is marked as literal, which means that applications read exactly {@code
+   * text} and expand no {@code ${...}} in it. This property's {@link #value} must already be the
+   * escaped form of that text.
    */
   public StoredProperty asLiteral(String text) {
     return new StoredProperty(value, Optional.of(text), key, modRevision, visibility, order);
@@ -87,20 +88,26 @@ public final class StoredProperty {
   }
 
   /**
-   * Returns the property's position in a stored YAML, JSON or properties file, which determines the
-   * order of map entries. It is present only in a Spring application, if a file in the key's layer
-   * has this property.
+   * Returns the property's position among the entries of a stored YAML, JSON or properties file.
+   * Spring binds the entries of a map in that order. The result is empty unless the application
+   * uses Spring and a file in the same layer sets this property.
    */
   public Optional<EntryOrder> order() {
     return order;
   }
 
-  /** Returns the value that a framework expands. A literal value is escaped. */
+  /**
+   * Returns the text to pass to the application's framework, which expands {@code ${...}} in it. If
+   * the property is literal (exempt from expansion), the text is escaped to prevent that.
+   */
   public String value() {
     return value;
   }
 
-  /** Returns the value without the escapes that {@link #value} has if the property is literal. */
+  /**
+   * Returns the property's text without added escapes. It differs from {@link #value} only for a
+   * literal property, whose value is escaped so that the framework expands no {@code ${...}} in it.
+   */
   public String text() {
     return literal.orElse(value);
   }

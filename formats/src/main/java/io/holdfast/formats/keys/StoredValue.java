@@ -16,7 +16,11 @@ public record StoredValue(Octets value, Optional<String> contentType, long modRe
    */
   public static final String VERBATIM = "text/plain; charset=utf-8; verbatim=true";
 
-  /** The content type of a verbatim value that applications also do not expand or evaluate. */
+  /**
+   * The content type of a value that applications read exactly as stored. It is treated like {@link
+   * #VERBATIM}, and in addition expressions such as {@code ${...}} in it are not expanded or
+   * evaluated.
+   */
   public static final String LITERAL = "text/plain; charset=utf-8; literal=true";
 
   /** Whether a content type is {@link #VERBATIM} or {@link #LITERAL}. */

@@ -32,13 +32,15 @@ public final class Application {
   public record Parsed(String layer, StoredKey key) {}
 
   /**
-   * The facts about an application that its keys do not show.
+   * What else must be known to interpret an application's keys: whether they are complete, and
+   * which values are secrets.
    *
-   * @param unread matches the layers that were not read in full, and so may have further keys
-   * @param markedSecrets matches the values that are marked as secrets, whatever their name and the
-   *     schema say
-   * @param markedOrdinary matches the values that are marked as not secret, although their name
-   *     suggests a secret
+   * @param unread tests a layer's prefix; true if the layer was not read in full, and so may have
+   *     further keys
+   * @param markedSecrets true for a value that is explicitly marked as a secret, regardless of its
+   *     name and of the schema
+   * @param markedOrdinary true for a value that is explicitly marked as not secret, although its
+   *     name suggests a secret
    */
   public record Context(
       Predicate<String> unread,
@@ -118,9 +120,9 @@ public final class Application {
   }
 
   /**
-   * Returns the keys that can be affected when the application's list of shared layers changes
-   * between this snapshot and {@code other}. These are all keys of the shared layers that either
-   * snapshot lists.
+   * Returns all keys of the named shared layers that the application uses in this snapshot or in
+   * {@code other}. If the two snapshots list different shared layers, these are the keys whose
+   * effect on the application may differ.
    */
   public Set<Octets> keysOfOtherUses(Application other) {
     Set<Octets> keys = new TreeSet<>();
@@ -158,16 +160,19 @@ public final class Application {
   }
 
   /**
-   * Returns the combinations of active profiles that the matching keys mention in their folder,
-   * name or stored file. For example, {@code %eu.%prod.port} gives {@code [eu]}, {@code [prod]} and
-   * {@code [eu, prod]}.
+   * Returns the profiles, and combinations of profiles, that the application's keys mention in
+   * their layer, their name or the file that they hold. For example, the key {@code %eu.%prod.port}
+   * gives {@code [eu]}, {@code [prod]} and {@code [eu, prod]}.
+   *
+   * @param keys selects the keys to examine
    */
   public Set<List<String>> profiles(Predicate<Octets> keys) {
     NamedProfiles named = new NamedProfiles(new LinkedHashSet<>());
     values.forEach(
         (key, value) -> {
           if (keys.test(key)) {
-            // Use the folder's name too: a new profile has only an empty folder marker key.
+            // Add the profile of the key's layer, such as prod for config/shop,prod/. A new profile
+            // may have no properties yet, only an empty key with that name.
             Layer.of(key.toString(), place.root()).flatMap(Layer::profile).ifPresent(named::add);
             parse(key).ifPresent(one -> named.addFrom(one.key));
           }

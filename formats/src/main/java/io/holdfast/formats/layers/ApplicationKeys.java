@@ -23,7 +23,9 @@ public record ApplicationKeys(String root, String application, List<String> uses
   /** The maximum number of named shared layers that an application can use. */
   public static final int USES_MAX = 8;
 
-  /** The libraries' setting that lists an application's named shared layers. */
+  /**
+   * The configuration property in which an application lists the named shared layers that it reads.
+   */
   public static final String USES_SETTING = "holdfast.config.shared-layers";
 
   public ApplicationKeys {
@@ -124,8 +126,9 @@ public record ApplicationKeys(String root, String application, List<String> uses
   }
 
   /**
-   * Returns whether other applications read these layers: they are the global shared layers, or
-   * another application lists them among its shared layers.
+   * Returns whether other applications read this application's layers. They do if it is the
+   * pseudo-application whose layers, such as {@code config/application/}, all applications read, or
+   * if another application lists it as a shared layer.
    */
   public boolean isReadByOthers() {
     return used || isShared();
@@ -154,8 +157,9 @@ public record ApplicationKeys(String root, String application, List<String> uses
   }
 
   /**
-   * Returns the application or shared layer, among {@link #owners}, whose folders contain a key.
-   * The default is {@link #shared}.
+   * Returns whose layer a key is in: this application's, or that of one of its named shared layers.
+   * For any other key it returns {@link #shared}, the owner of the layers that all applications
+   * read.
    */
   public ApplicationKeys ownerOf(String key) {
     if (isOwn(key)) {
@@ -262,9 +266,10 @@ public record ApplicationKeys(String root, String application, List<String> uses
   }
 
   /**
-   * Returns the key segment, such as {@code shop/}, under which the instances that read these
-   * layers have their status reports and rollout assignments. It is empty for the global shared
-   * layer, which all instances read.
+   * Returns the key segment, such as {@code shop/}, under which this application's instances have
+   * their status reports and rollout assignments. For the global shared layer ({@code
+   * config/application/}), which the instances of all applications read, it returns an empty
+   * string.
    */
   public String readers() {
     return isShared() ? "" : application + "/";

@@ -26,9 +26,10 @@ public final class Dependencies {
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:}$]*+)(?=(\\$)?)");
 
   /**
-   * Matches the name in a {@code ${...}} reference if it is certain to be looked up as written. The
-   * name must have no nested expression. It must also have no comma or backslash, because those are
-   * escaped when the elements of a list are joined into one value.
+   * Matches the name in a {@code ${name}} or {@code ${name:default}} reference, but only if the
+   * application looks up exactly that text. The name must have no nested expression. It must also
+   * have no comma or backslash, because those get escaped when the elements of a list are joined
+   * into one value, which changes the name.
    */
   private static final Pattern LITERAL = Pattern.compile("[^:}$,\\\\\\p{Cntrl}]*+[:}]");
 
@@ -146,8 +147,10 @@ public final class Dependencies {
   }
 
   /**
-   * Returns the names that {@code ${...}} expressions refer to, each reduced by {@link #rootOf}.
-   * The result is empty if any reference may resolve to a name other than the one written.
+   * Returns the property names that {@code ${...}} expressions refer to, each without profile
+   * prefixes and list indexes (see {@link #rootOf}). The {@code Optional} is empty if the names
+   * cannot be known, because a reference such as {@code ${a.${b}}} may look up a name other than
+   * the one written.
    */
   public Optional<Set<String>> referencedRoots() {
     return onlyLiterals

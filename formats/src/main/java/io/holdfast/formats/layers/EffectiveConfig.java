@@ -106,7 +106,8 @@ public final class EffectiveConfig {
 
   public Optional<StoredClaim> anySpelling(String name) {
     Optional<StoredClaim> exact = winner(name);
-    // Prefer the exact name: Spring distinguishes node-1-1 from node-11 if one source has both.
+    // Prefer the value with exactly this name to other spellings. Relaxed binding treats node-1-1
+    // and node-11 as the same name, but Spring keeps them apart if one property source has both.
     if (exact.filter(bindable::contains).isPresent()) {
       return exact;
     }
@@ -128,7 +129,10 @@ public final class EffectiveConfig {
         : placeholder(name).stream().toList();
   }
 
-  /** What Spring finds for {@code ${name}}. */
+  /**
+   * Returns the value to which Spring resolves the placeholder {@code ${name}}; empty if there is
+   * none. Only a name in kebab case also finds other spellings of the property.
+   */
   public Optional<StoredClaim> placeholder(String name) {
     return SpringNames.isCanonical(name) ? anySpelling(name) : winner(name);
   }
@@ -188,8 +192,9 @@ public final class EffectiveConfig {
   }
 
   /**
-   * Returns whether a property's value, or its absence, is certain. It is uncertain if this object
-   * has only some of the keys of a layer, and a missing key could determine the value.
+   * Returns whether the application is certain to get the value that this object has for a
+   * property, or to get none if it has none. That is not certain if some layer was read only in
+   * part, and one of its unread keys could set or override the property.
    */
   public boolean isCertain(String name) {
     return winner(name).map(claim -> claim.rank().layer()).orElse(layers.size() - 1) < knownLayers;

@@ -112,9 +112,15 @@ public final class KeyUpdate {
   }
 
   /**
-   * Returns a warning if a write would give a property the wrong value, should the folder turn out
-   * to be a configuration layer. If two keys set one property, such as {@code a.b} and {@code a/b},
-   * the newer one wins. That order is preserved only in folders that are known to be layers.
+   * Returns a warning if writing keys to a folder as plain data could make an application read a
+   * wrong value from them; empty otherwise. If two keys set one property, such as {@code a.b} and
+   * {@code a/b}, the newer key wins. Updates preserve that order only in known layers, but an
+   * application may read other folders too.
+   *
+   * @param stored the keys that are in the store now
+   * @param promised the keys that the store is to have afterwards
+   * @param layers the known layers, whose keys are not checked
+   * @param folder the key prefix to check as if it were a layer
    */
   public static Optional<String> warningIfLayer(
       Map<Octets, StoredValue> stored,
@@ -159,7 +165,8 @@ public final class KeyUpdate {
           }
         });
     overlaps.addAll(layers.overlaps(promised));
-    // Lowest priority first: a winning key's write is scheduled after that of the key it overrides.
+    // Process the pairs from the lowest-priority winner to the highest. A winner's write is
+    // scheduled after that of the key it overrides, so that key must have been scheduled first.
     overlaps.sort(
         Comparator.comparing(Overlap::winner, Overlaps.strongestFirst(promised).reversed()));
     overlaps.forEach(overlap -> order(overlap, stored, stepOf));
@@ -200,9 +207,10 @@ public final class KeyUpdate {
   }
 
   /**
-   * Maps each wanted key that is overridden by another spelling of its property ({@code a.b} and
-   * {@code a/b}) to the key that wins. Two keys that are already stored with these values and in
-   * this order are omitted.
+   * Finds the keys in {@code promised} (the wanted keys) that have no effect, because another
+   * wanted key with a higher priority sets the same property, as {@code a.b} and {@code a/b} do.
+   * The result maps each such key to the key that overrides it. A pair is left out if the store
+   * already has both keys with the wanted values, and the same key wins there.
    */
   private static NavigableMap<Octets, Octets> duplicatesIn(
       Map<Octets, StoredValue> stored, Map<Octets, StoredValue> promised) {
@@ -232,8 +240,9 @@ public final class KeyUpdate {
   }
 
   /**
-   * Returns the stored list elements that {@code source} lacks although it sets their list, such as
-   * a stored {@code hosts[2]} if it has only two hosts.
+   * Returns the keys in {@code stored} that are left over from a list that the new keys in {@code
+   * source} replace. For example, {@code hosts[2]} is left over if the new keys are {@code
+   * hosts[0]} and {@code hosts[1]}.
    */
   private static Set<Octets> listRemainders(
       Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source) {
@@ -260,8 +269,9 @@ public final class KeyUpdate {
   }
 
   /**
-   * Returns the stored list elements to delete because {@code source} replaces their list. Keys are
-   * relative to one layer. For Spring, every relaxed spelling of the list's name counts.
+   * Returns the keys in {@code stored} to delete because the new keys in {@code source} replace
+   * their list, such as {@code hosts[2]} if the new list has two elements. All keys are given
+   * without their layer's prefix. For Spring, every relaxed spelling of the list's name counts.
    */
   public static Set<Octets> listRemainders(
       Map<Octets, StoredValue> stored, Map<Octets, StoredValue> source, Dialect dialect) {
@@ -291,7 +301,11 @@ public final class KeyUpdate {
     return steps.get(index);
   }
 
-  /** The revisions to write, in order: each key with its value, or empty to delete it. */
+  /**
+   * Returns the writes of this update, grouped into the revisions that must be committed one after
+   * another. Each map is one revision, and maps a key to its new value, or to empty if the key is
+   * to be deleted.
+   */
   public List<SortedMap<Octets, Optional<StoredValue>>> steps() {
     return steps;
   }
@@ -314,14 +328,17 @@ public final class KeyUpdate {
     return conflicts;
   }
 
-  /** Describes the keys of the {@link #conflicts} for an error message, without any value. */
+  /**
+   * Describes the {@link #conflicts} for an error message, as in "a.b must stay newer than a/b, as
+   * both set a.b". The text contains no values.
+   */
   public String describeConflicts() {
     return describeConflicts("");
   }
 
   /**
-   * Describes the {@link #conflicts} for an error message, with {@code layer} prepended to each
-   * key.
+   * Like {@link #describeConflicts()}, but puts a layer's key prefix, such as {@code config/shop/},
+   * before each key in the message.
    */
   public String describeConflicts(String layer) {
     return conflicts.stream()
@@ -335,8 +352,9 @@ public final class KeyUpdate {
   }
 
   /**
-   * Returns the pairs of keys that set the same property, where the update writes at least one of
-   * the two. The key that is to win must not be written before the other.
+   * Returns the pairs of keys that set the same property, such as {@code a.b} and {@code a/b}, and
+   * of which this update writes at least one. The newer key decides the value, so a pair's winner
+   * must not be written before its loser.
    */
   public List<Overlap> overlaps() {
     return overlaps;
@@ -359,8 +377,9 @@ public final class KeyUpdate {
   }
 
   /**
-   * Returns the stored keys that the update does not write, but that set the same property as a key
-   * that it changes or omits. The update is correct only while they stay unchanged.
+   * Returns the stored keys that this update does not write but relies on, so that it is correct
+   * only while they stay unchanged. Each sets the same property as a key that the update changes or
+   * leaves out, as {@code a.b} and {@code a/b} do.
    */
   public SortedSet<Octets> rivals() {
     NavigableSet<Octets> rivals = new TreeSet<>(relied);

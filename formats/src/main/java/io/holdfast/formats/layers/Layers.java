@@ -32,7 +32,10 @@ public interface Layers {
     return key -> Layer.of(key, root).map(Layer::prefix);
   }
 
-  /** Returns the layers under a root, if one is given, plus the default layers. */
+  /**
+   * Returns a lookup that finds layers under the key prefix {@code root}, if one is given, and
+   * otherwise under the default prefix {@code config/}.
+   */
   static Layers of(Optional<String> root) {
     return root.map(Layers::under).orElse(NONE).or(DEFAULT);
   }
@@ -45,7 +48,10 @@ public interface Layers {
   /** Returns the prefix of the layer that a key or folder is in; empty if it is in none. */
   Optional<String> prefixOf(String key);
 
-  /** Returns the prefix of the layer of a key whose name may not be valid text. */
+  /**
+   * Returns the prefix of the layer that a key is in, such as {@code config/shop/}; empty if it is
+   * in none. The key is given as bytes, and need not be valid UTF-8.
+   */
   default Optional<Octets> prefixOf(Octets key) {
     return prefixOf(key.toString()).map(Octets::utf8).filter(key::startsWith);
   }

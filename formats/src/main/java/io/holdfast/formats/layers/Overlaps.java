@@ -59,9 +59,11 @@ public final class Overlaps {
   private record Contest(String name, boolean inDocument, String fileProfile, String profile) {}
 
   /**
-   * The values that one store key gives a property or list. {@code conditional} means that they
-   * apply only under some profiles, and {@code whole} that the key sets the property's name itself,
-   * not just indexed elements.
+   * The values that one store key gives one property or list.
+   *
+   * <p>The field {@code conditional} is true if the values do not always apply, for example only
+   * under some profiles. The field {@code whole} is true if the key sets the name itself, such as
+   * {@code hosts}, and not just elements such as {@code hosts[0]}.
    */
   private static final class Share {
     final Set<List<String>> entries = new HashSet<>(2);
@@ -190,9 +192,10 @@ public final class Overlaps {
     StoredKey stored = new StoredKey(key, 0, value, true, dialect);
     for (StoredClaim claim : stored.read().claims()) {
       if (!claim.rank().inDocument()) {
-        // A value that is missing from the list of property names counts as conditional, as the
-        // whole text of a stored file does. The exception is a plain key such as %dev.name for
-        // Spring: it is missing from that list too, but counts as an ordinary value.
+        // Decide whether the key's value is an ordinary one, which always applies. It is if the
+        // application finds it among its property names; the whole text of a stored file, for
+        // example, is not among them. Spring does not list a name such as %dev.name either, but
+        // such a value is ordinary unless its key holds a file.
         boolean plain =
             claim.property().isListed()
                 || (dialect == Dialect.SPRING && stored.document().isEmpty());
@@ -222,11 +225,14 @@ public final class Overlaps {
     List<String> profiles = new ArrayList<>(1);
     List<ProfileNames.Prefix> prefixes = ProfileNames.prefixes(name);
     for (ProfileNames.Prefix prefix : prefixes) {
-      // Include the number of profiles: %dev.x has a higher priority than %dev,test.x.
+      // Append the number of profiles in the prefix, so that %dev.x and %dev,test.x do not count as
+      // having equal precedence: %dev.x wins, whichever was written last.
       prefix.profiles().forEach(profile -> profiles.add(profile + " " + prefix.profiles().size()));
     }
     String plain = dialect.visible(ProfileNames.plain(name));
-    // A stored file replaces a list as a whole, while separate keys override single elements.
+    // The name under which this value competes with those of other keys. For an entry hosts[1] of a
+    // stored file it is hosts, because a file replaces a list as a whole. For a key of its own it
+    // is hosts[1], because such keys override single elements.
     String contested = document == null ? plain : dialect.visibleRoot(plain);
     String fileProfile = document == null ? "" : document.profile().orElse("");
     for (String profile : prefixes.isEmpty() ? List.of("") : profiles) {
@@ -243,8 +249,9 @@ public final class Overlaps {
   }
 
   /**
-   * Returns whether the order of the stored files that set a property is irrelevant, because a
-   * plain key without a profile overrides them all.
+   * Returns whether a property that stored files (such as {@code application.yaml}) set is
+   * overridden under all profiles by a key that holds just that property's value. It then does not
+   * matter which of the files is newer.
    */
   private boolean isOverridden(Contest contest) {
     return contest.inDocument()
@@ -257,8 +264,9 @@ public final class Overlaps {
 
   private static void collect(
       String property, List<Map.Entry<Octets, Share>> shares, List<Overlap> found) {
-    // The keys are ordered newest first. Find the run of keys at the end that all set the same
-    // values, because the order among those does not matter.
+    // shares has the keys that set this property, newest first. The oldest keys may all set the
+    // same values, so that their order does not matter. Move same to the index of the first of
+    // those.
     int same = shares.size() - 1;
     while (same > 0 && shares.get(same - 1).getValue().sameAs(shares.get(same).getValue())) {
       same--;
@@ -272,8 +280,9 @@ public final class Overlaps {
         if (!(decides && share.sameAs(weaker.getValue()))) {
           found.add(new Overlap(property, key, weaker.getKey()));
         } else if (index > 0) {
-          // This key and the older one set the same value, so their order does not matter. The
-          // older one only has to stay older than the key at index - 1, which is newer than both.
+          // key and the older weaker key set the same value, so their order does not matter. Record
+          // only that the weaker key must stay older than the key at index - 1, which is newer than
+          // both.
           found.add(new Overlap(property, shares.get(index - 1).getKey(), weaker.getKey()));
         }
       }

@@ -31,9 +31,9 @@ public record Evidence(String property, State state, String detail) {
   public static final String REPEATED = "the application's own configuration has the same value";
 
   /**
-   * Returns this result as it is reported outside a rollout. An unread value that equals the
-   * application's local value counts as {@code APPLIED} in a rollout, but as {@code UNCHANGED}
-   * elsewhere.
+   * Returns this evidence in the form that is reported when no rollout is involved. Only one case
+   * differs: the application has not read the stored value, but its local configuration has the
+   * same value. That counts as {@code APPLIED} in a rollout, and as {@code UNCHANGED} elsewhere.
    */
   public Evidence outsideRollouts() {
     return state == State.APPLIED && detail.equals(REPEATED)

@@ -44,9 +44,10 @@ public final class ReportKey {
   }
 
   /**
-   * Returns whether the key of an instance's status report is consistent with a layer that the
-   * report lists. If the key names profiles, a layer such as {@code config/shop,prod/} must belong
-   * to one of them.
+   * Returns whether an instance's status report that is stored under this key may list this layer.
+   * If the key names the instance's profiles, as {@code holdfast/instances/shop/@eu,prod@LEASE}
+   * does, a profile's layer must be for one of them: {@code config/shop,prod/} is allowed, and
+   * {@code config/shop,dev/} is not. All other keys and layers are allowed.
    */
   public static boolean allows(String key, String layer) {
     Matcher profiles = PROFILES.matcher(key);

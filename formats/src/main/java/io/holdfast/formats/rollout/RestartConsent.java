@@ -30,8 +30,13 @@ public final class RestartConsent {
   }
 
   /**
-   * Records the result of a readiness check, with {@code random} as the token that an exit request
-   * must quote. {@code arrivedMillis} is when the check arrived, on a monotonic clock.
+   * Records this instance's answer to the leader's readiness check, unless the instance is already
+   * exiting.
+   *
+   * @param ready whether the instance is ready to serve requests
+   * @param random a random number. It becomes the token in the answer, which the leader must send
+   *     back when it asks the instance to exit
+   * @param arrivedMillis when the check arrived, on a monotonic clock
    */
   public synchronized void checked(
       RestartRequest request, boolean ready, long random, long arrivedMillis) {
@@ -52,9 +57,12 @@ public final class RestartConsent {
   }
 
   /**
-   * Returns whether the instance obeys a request to exit, which is true at most once. An instance
-   * that was not ready at its last readiness check but is ready now declines, because it may be the
-   * only ready instance.
+   * Returns whether this application instance should exit for a restart, as the leader requests. It
+   * returns true at most once, and only if the request has the unexpired token from the instance's
+   * last readiness check. An instance that was not ready at that check but is ready now declines,
+   * because it may be the only ready instance.
+   *
+   * @param ready whether the instance is ready to serve requests now
    */
   public synchronized boolean accepts(RestartRequest exit, boolean ready, long nowMillis) {
     boolean accepted =

@@ -18,7 +18,10 @@ import java.util.function.Predicate;
  */
 public record RestartOrder<T>(
     List<T> all, Function<T, String> id, Function<T, Condition> condition) {
-  /** The number of consecutive restarts without progress after which a rollout gives up. */
+  /**
+   * The number of consecutive restarts that bring up no instance with the new configuration, after
+   * which a rollout fails.
+   */
   public static final int FUTILE_MAX = 3;
 
   /** Whether an instance serves requests. */
@@ -30,8 +33,12 @@ public record RestartOrder<T>(
   }
 
   /**
-   * Returns the next instance to restart. Instances that serve no requests come first, so that no
-   * capacity is lost. Apart from that, those that replaced an already restarted instance come last.
+   * Returns which of the {@code wanted} instances to restart next; empty if there are none.
+   * Instances that serve no requests come first, so that no capacity is lost. Among otherwise equal
+   * instances, replacements come last.
+   *
+   * @param wanted the instances that still need a restart
+   * @param isReplacement tests whether an instance took the place of one that was already restarted
    */
   public Optional<T> next(Collection<T> wanted, Predicate<T> isReplacement) {
     return wanted.stream()
@@ -49,9 +56,11 @@ public record RestartOrder<T>(
   }
 
   /**
-   * Returns an instance that is still starting, which the next restart should wait for. It ignores
-   * the instances in {@code rolledBack}, which started with values that were since rolled back and
-   * may never become ready.
+   * Returns an instance that is still starting, which the next restart should wait for; empty if
+   * there is none.
+   *
+   * @param rolledBack the IDs of instances not to wait for. They started with a configuration that
+   *     has since been rolled back, and may never become ready
    */
   public Optional<T> awaitedStart(Set<String> rolledBack) {
     return first(Condition.STARTING, rolledBack);

@@ -6,16 +6,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A key by which the leader asks an instance whether it is ready or, quoting the token from its
- * answer, to exit for a restart. Libraries of earlier releases ignore it, because it is not an
- * {@link Assignment}.
+ * A message from the leader to an application instance during a rolling restart, stored as a key.
+ * The leader first sends a readiness check, which the instance answers with a random token. It then
+ * asks the instance to exit, by sending a request that contains this token. Client libraries of
+ * earlier releases ignore the key, because it is not an {@link Assignment}.
  *
  * <pre>
  * holdfast/rollouts/chosen/APPLICATION/INSTANCE/RUN.restart = CHECK NAME [CONSENT]
  * </pre>
  *
+ * @param run the ID of one attempt to roll out a draft
+ * @param check the number of the readiness check
  * @param name the rollout's name, for messages
- * @param consent from the instance's {@link RestartConsent.Answer}; empty for a readiness check
+ * @param consent the token from the instance's {@link RestartConsent.Answer}; empty for a readiness
+ *     check
  */
 public record RestartRequest(
     String application, String instance, String run, int check, String name, String consent) {

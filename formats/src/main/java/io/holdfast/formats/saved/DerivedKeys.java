@@ -41,13 +41,14 @@ final class DerivedKeys {
     if (own.isPresent() && own.get().visibility() != StoredProperty.Visibility.UNLISTED) {
       addValue(layer, path, own.get());
     } else if (own.isPresent() && StoredDocument.of(path, Optional.empty()).isPresent()) {
-      // The cache saved this file's text without its final line break. Restore the break if a
-      // property value ends with one, as a YAML block scalar does.
+      // The key held a whole configuration file, whose text the cache saved without its final line
+      // break. Restore the break if one of the file's property values ends with one, as a YAML
+      // block scalar does.
       boolean ended = given.values().stream().anyMatch(entry -> entry.text().endsWith("\n"));
       add(layer + path, own.get().text() + (ended ? "\n" : ""), own.get());
     } else {
-      // The file that this key held cannot be reconstructed, so each of its properties becomes a
-      // key.
+      // The key held a whole configuration file that cannot be reconstructed from the cache. Create
+      // a separate key for each of that file's properties instead.
       given.forEach(
           (name, entry) ->
               PropertyName.toPath(name, true)

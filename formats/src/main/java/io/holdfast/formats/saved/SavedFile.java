@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The content of an application's local cache.
+ * The content of an application's local cache file.
  *
  * <p>The file begins with {@code holdfast-config}, a byte for the format's version and one for
  * whether the rest is encrypted. The rest is checksummed or encrypted by {@link
@@ -34,10 +34,11 @@ import java.util.Set;
  *
  * @param layers the application's layers, highest precedence first, with {@code " > "} between them
  * @param clusterId 0 if it is unknown, as in the file of an earlier release
- * @param keys the keys of the layers, including overridden ones and those with content types
- * @param retained the prefixes of the layers whose keys the store has lost, as after a restore, but
- *     that the application still uses. It also has the keys in those layers that the store has
- *     again
+ * @param keys the keys of the layers, including overridden keys and the keys that hold other keys'
+ *     content types
+ * @param retained describes the layers in which the application still uses keys that the store has
+ *     lost, as after a restore. It has two kinds of entry: the prefix of each such layer, which
+ *     ends with a slash, and the names of the keys that the store does have in those layers
  */
 public record SavedFile(
     String layers,
@@ -110,9 +111,11 @@ public record SavedFile(
   }
 
   /**
-   * Reads a file of any release.
+   * Reads a local cache file that this or an earlier release wrote.
    *
-   * @throws UnusableException if the file is corrupt, or encrypted with another key
+   * @param seal verifies the content's checksum, or decrypts the content
+   * @throws UnusableException if the file is corrupt, has an unsupported format version, or is
+   *     encrypted with another key
    */
   public static SavedFile read(InputStream in, SavedValuesEnvelope seal)
       throws IOException, UnusableException {
@@ -184,7 +187,10 @@ public record SavedFile(
     return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
   }
 
-  /** The bytes of the whole file. */
+  /**
+   * Returns the bytes of the whole cache file, with its content checksummed or encrypted by {@code
+   * seal}.
+   */
   public byte[] toBytes(SavedValuesEnvelope seal) throws IOException {
     int version =
         properties.values().stream().anyMatch(StoredProperty::isLiteral)

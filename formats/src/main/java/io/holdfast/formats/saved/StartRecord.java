@@ -54,9 +54,13 @@ public record StartRecord(
   private static final int ASKED_MAX = 4;
 
   /**
-   * An unfinished application start with the values that were current at a revision.
+   * The start of one application instance that has not succeeded yet: it is still running, or has
+   * failed.
    *
-   * @param askedIn the number of the liveness check that the instance has not answered yet, or 0
+   * @param fingerprint the {@link StartValues#fingerprint} of the configuration that it starts with
+   * @param revision the store revision of that configuration
+   * @param askedIn if another instance has asked this one to confirm that it is still starting, and
+   *     it has not responded yet, the sequence number of that request; otherwise 0
    */
   public record Attempt(long id, String fingerprint, long revision, long askedIn) {
     private Attempt asked(long round) {
@@ -82,19 +86,25 @@ public record StartRecord(
   }
 
   /**
-   * The decision on how an instance starts.
+   * The result of {@link StartRecord#begin}: which configuration a new instance starts with, or
+   * that it must wait.
    *
-   * @param next the updated record, which must be stored before the verdict applies
-   * @param round after {@link Verdict#WAIT}, the number to pass to {@link StartRecord#begin} as
-   *     {@code ownRound}
+   * @param next the updated start record, which the caller must store before it acts on the verdict
+   * @param round for {@link Verdict#WAIT}, the sequence number of the request that asks other
+   *     starting instances to confirm that they are alive. Pass it to the next call of {@code
+   *     begin} as {@code ownRound}. It is 0 for other verdicts
    */
   public record Decision(Verdict verdict, StartRecord next, long round) {}
 
   /**
-   * Decides whether an instance starts with the current values, waits, or falls back to those of
-   * the last successful start.
+   * Decides whether a new instance starts with the current configuration, or falls back to that of
+   * the last successful start. It may first have to wait for other instances, whose starts are
+   * unfinished, to confirm that they are alive, and then call this method again.
    *
-   * @param ownRound the {@link Decision#round} of this instance's previous decision, or 0
+   * @param id identifies the new instance's start
+   * @param current the configuration that is in the store now
+   * @param ownRound 0 on the first call; after waiting, the {@link Decision#round} that the
+   *     previous call returned
    * @param waited whether the wait is over, so that unfinished starts that have not responded count
    *     as failed
    */
@@ -110,9 +120,10 @@ public record StartRecord(
     StartRecord asked = ownRound == 0 && !good.isEmpty() ? others.ask() : others;
     long upTo = ownRound == 0 ? asked.round : ownRound;
     List<Attempt> silent = asked.select(attempt -> attempt.askedIn > 0 && attempt.askedIn <= upTo);
-    // Put the unresponsive starts that were asked most recently first, so that a fallback of this
-    // instance removes those. Other instances may be waiting for the ones that were asked earlier,
-    // and need them in the record to fall back too.
+    // silent has the unfinished starts that were asked to confirm that they are alive, and have
+    // not. A fallback removes the ones that caused it from the record, picking from the front of
+    // this list. Put the most recently asked first: other instances may be waiting for those asked
+    // earlier, and need them in the record to fall back too.
     silent.sort(Comparator.comparingLong(Attempt::askedIn).reversed());
     List<Attempt> failures = reasonToFallBack(silent, fingerprint);
     if (failures.isEmpty() || proven.contains(current.contentHash())) {
@@ -122,9 +133,10 @@ public record StartRecord(
     if (!waited) {
       return new Decision(Verdict.WAIT, asked, upTo);
     }
-    // Remove the failed starts that cause this fallback, so that the next start tries the current
-    // values again. If the cause is a single failure with the current values, also remove the
-    // unresponsive starts with other values, which could cause another fallback.
+    // This instance falls back to the last good configuration. Remove the failed starts that caused
+    // that from the record, so that the next instance tries the current configuration again. If the
+    // cause is one failure with the current configuration, also remove the unresponsive starts with
+    // other configurations, which could cause another fallback.
     List<Attempt> left = asked.select(attempt -> !failures.contains(attempt));
     if (failures.size() == 1) {
       left.removeIf(
@@ -134,10 +146,14 @@ public record StartRecord(
   }
 
   /**
-   * Returns the failed starts that justify a fallback to the last good values, or none. One failure
-   * with the current values is enough. One failure with other values is not, because the current
-   * ones may be the fix. Two failures with different values are, so that frequent changes cannot
-   * prevent the fallback.
+   * Returns those of the failed starts that justify falling back to the last good configuration, or
+   * an empty list if the current one should be tried.
+   *
+   * <p>One failure with the current configuration is enough. One failure with another configuration
+   * is not, because the current one may be the fix. Failures with two different configurations are
+   * enough, so that frequent changes cannot prevent the fallback.
+   *
+   * @param fingerprint identifies the current configuration
    */
   private static List<Attempt> reasonToFallBack(List<Attempt> failed, String fingerprint) {
     Map<String, Attempt> byValues = new LinkedHashMap<>();
@@ -149,8 +165,9 @@ public record StartRecord(
   }
 
   /**
-   * Marks unfinished starts as having to confirm that they are still running, at most {@link
-   * #ASKED_MAX} for each set of values.
+   * Returns a copy of this record in which unfinished application starts are asked to confirm that
+   * they are still running. At most {@link #ASKED_MAX} starts with the same configuration are newly
+   * asked.
    */
   private StartRecord ask() {
     Map<String, Integer> counts = new HashMap<>();
@@ -166,8 +183,9 @@ public record StartRecord(
   }
 
   /**
-   * Records that an instance is still starting. This changes nothing unless another instance has
-   * asked it to confirm that.
+   * Returns a copy of this record in which the instance with this ID has confirmed that it is still
+   * starting, so that it is not taken for failed. Returns this record if no other instance has
+   * asked for that confirmation.
    */
   public StartRecord starting(long id) {
     return find(id)
@@ -177,8 +195,9 @@ public record StartRecord(
   }
 
   /**
-   * Records a successful start, whose values become the fallback. Only the unfinished starts with
-   * newer, different values stay in the record.
+   * Returns a copy of this record after the start {@code own} has succeeded. Its configuration
+   * becomes the one that later instances fall back to. Other unfinished starts are dropped from the
+   * record, except those with a newer and different configuration.
    */
   public StartRecord started(Attempt own) {
     List<Attempt> later =
@@ -188,8 +207,9 @@ public record StartRecord(
   }
 
   /**
-   * Records that the application has started successfully with these values, so that they cause no
-   * fallback if they are stored again later.
+   * Returns a copy of this record that remembers that the application has started successfully with
+   * this configuration. If the store has the same keys and values again later, new instances use
+   * them and do not fall back to an older configuration.
    */
   public StartRecord proving(StartValues values) {
     return new StartRecord(

@@ -32,7 +32,11 @@ public final class BoundNames {
     return parse(name, false).map(SpringElement::uniform).toList();
   }
 
-  /** Returns the elements of a name in a schema, keeping its wildcards. */
+  /**
+   * Splits a property name that a schema declares into normalized segments. Unlike {@link
+   * #elements}, it keeps wildcards: {@code servers.*.max-size} gives {@code servers}, {@code *} and
+   * {@code maxsize}.
+   */
   public static List<String> pattern(String declared) {
     return parse(declared, true)
         .map(one -> isWildcard(one) ? one.written() : one.uniform())
@@ -48,8 +52,8 @@ public final class BoundNames {
     WorkMeter.spend(name.length());
     String plain = SpringNames.unquoted(name);
     int start = ProfileNames.length(plain);
-    // Keep a remaining %profile. prefix as a segment, so that the name matches nothing in the
-    // schema.
+    // If the name still starts with a profile prefix, as in %dev.port, keep that prefix as a
+    // segment of its own. The name then matches no property in the schema.
     Stream<SpringElement> profiles =
         Stream.of(plain.substring(0, start))
             .filter(prefix -> start > 0)

@@ -24,8 +24,9 @@ public record Constraint(Rule rule, String limit) {
     /** A regular expression that must match the whole value. */
     PATTERN("pattern"),
     /**
-     * The unit, in nanoseconds or bytes, that applies to a duration or size written as a bare
-     * number. The number multiplied by the unit must not overflow.
+     * The property is a duration or data size that may be written without a unit. The constraint's
+     * limit is the unit that then applies, in nanoseconds or bytes. A value is invalid if
+     * multiplying it by that unit overflows.
      */
     UNIT("unit");
 
@@ -40,7 +41,7 @@ public record Constraint(Rule rule, String limit) {
       return Arrays.stream(values()).filter(rule -> rule.label.equals(label)).findFirst();
     }
 
-    /** Returns the rule's name in a schema. */
+    /** Returns the name by which a schema's JSON refers to this rule, such as {@code minLength}. */
     @Override
     public String toString() {
       return label;

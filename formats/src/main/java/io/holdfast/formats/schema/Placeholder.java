@@ -53,7 +53,11 @@ public record Placeholder(
     return depth == 0 ? at : -1;
   }
 
-  /** The first colon outside nested placeholders, or {@code close}. */
+  /**
+   * Returns the index of the colon that separates the name from the fallback in {@code
+   * ${name:fallback}}, skipping escaped colons and nested placeholders. If there is none, it
+   * returns {@code close}, the index of the placeholder's closing brace.
+   */
   private static int separator(String text, int from, int close) {
     int at = from;
     while (at < close && (text.charAt(at) != ':' || isEscaped(text, at))) {

@@ -91,7 +91,10 @@ public record PropertySchema(
     NO_PLUS_HEX("noPlusHex"),
     /** The application rejects a stored value that contains a SpEL expression. */
     NO_EXPRESSION("noExpression"),
-    /** The value is an operand in the application's SpEL expression, and must be a literal. */
+    /**
+     * The value is inserted as an operand into the application's SpEL expression, as in {@code
+     * #{${size} * 2}}, so it must be a constant and not code.
+     */
     OPERAND("operand"),
     /** The value is between single quotes in a SpEL expression, and must not end that string. */
     SINGLE_QUOTED("singleQuoted"),
@@ -104,7 +107,9 @@ public record PropertySchema(
       this.label = label;
     }
 
-    /** Returns the trait's name in a schema. */
+    /**
+     * Returns the name by which a schema's JSON refers to this trait, such as {@code mayBeEmpty}.
+     */
     @Override
     public String toString() {
       return label;

@@ -206,8 +206,14 @@ public record RuntimeSchema(SortedMap<String, String> sections) {
   }
 
   /**
-   * Searches the text form of a settings tree for the remaining segments of a name, and returns the
-   * matcher of the setting's type. {@code node} is the offset after the last matched segment.
+   * Looks up a property name in a tree of settings, which has a text form such as {@code
+   * {category{*{level=category-log-level}}}}. Returns a matcher that has matched the setting's type
+   * in that text, or empty if no setting has the name.
+   *
+   * @param node the offset in {@code tree} after the name segments that have matched so far
+   * @param segments the segments of the name that remain to be matched
+   * @param dottedKey whether a {@code *} (a map key) may match all remaining segments instead of
+   *     one
    */
   private static Optional<Matcher> search(
       String tree, int node, List<String> segments, boolean dottedKey) {

@@ -111,10 +111,11 @@ public final class SchemaJson {
   }
 
   /**
-   * Reads a schema.
+   * Parses the JSON form of an application's schema.
    *
-   * @return empty for other JSON
-   * @throws InvalidFileException if the text is invalid
+   * @return empty if the text is JSON but not an object with the field {@link #FORMAT_FIELD}, such
+   *     as a JSON Schema
+   * @throws InvalidFileException if the text is invalid, or has the format of a later release
    */
   public static Optional<ApplicationSchema> read(String text) {
     List<Tree> trees = Syntax.JSON.trees(text, true, new Warnings());

@@ -46,7 +46,10 @@ public record SchemaKey(String target, Kind kind, String id) {
   public enum Kind {
     /** An {@link ApplicationSchema}. */
     APPLICATION,
-    /** An empty key whose lease shows that an instance with that schema is running. */
+    /**
+     * A key with an empty value that shows that an application instance is running with the schema
+     * whose ID is in the key's name. The key has a lease, so it disappears when the instance stops.
+     */
     RUNNING,
     /** A JSON Schema. */
     JSON,
@@ -56,13 +59,14 @@ public record SchemaKey(String target, Kind kind, String id) {
      */
     MODE,
     /**
-     * Whose rules the application reads its keys by: {@code spring} or {@code smallrye}. It is used
-     * only if no schema or running instance of the application states that.
+     * A key whose value, {@code spring} or {@code smallrye}, says by which framework's rules the
+     * application reads its configuration. It is used only if no schema or running instance of the
+     * application states that.
      */
     DIALECT,
     /**
-     * An empty key that marks the property in its name, and all properties under that one, as
-     * secret.
+     * A key with an empty value that marks a property, and all properties nested under it, as
+     * secret. The property's name is the end of the key's name.
      */
     SECRET,
     /**
@@ -73,7 +77,12 @@ public record SchemaKey(String target, Kind kind, String id) {
     ORDINARY
   }
 
-  /** Returns the key that records the dialect of an application. */
+  /**
+   * Returns the key that records whether an application reads its configuration by Spring's or
+   * SmallRye's rules.
+   *
+   * @param target the application's key prefix, such as {@code config/shop/}
+   */
   public static SchemaKey dialectOf(String target) {
     return new SchemaKey(target, Kind.DIALECT, "");
   }
@@ -121,8 +130,8 @@ public record SchemaKey(String target, Kind kind, String id) {
   }
 
   /**
-   * Returns the prefix of the keys of all schemas that apply to a folder or key, such as {@code
-   * config/shop/}.
+   * Returns the common prefix of the schema keys for a key prefix or a single key. For {@code
+   * config/shop/} it is {@code holdfast/schemas/config/shop/@}.
    */
   public static String prefixOf(String target) {
     return PREFIX + target + "@";

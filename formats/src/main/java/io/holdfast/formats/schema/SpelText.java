@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
  * starter and the server both apply this rule, so it uses no Spring classes.
  */
 public final class SpelText {
-  /** The only expression that may be stored. It must be the whole text. */
+  /**
+   * The only SpEL expression that a value in the store may contain. It is accepted only as the
+   * whole text.
+   */
   public static final String NULL = "#{null}";
 
   /** Why Spring would execute a stored value as SpEL code instead of treating it as data. */
@@ -97,12 +100,14 @@ public final class SpelText {
   }
 
   /**
-   * Checks a text whose {@code ${...}} placeholders are already resolved for stored characters that
-   * would be executed as SpEL code.
+   * Checks whether Spring would execute any part of a text that came from the store as SpEL code.
    *
-   * @param stored the positions of the characters that must not be executed
-   * @param literal the positions of the characters of literal values, which are escaped
-   * @param prefix the text that opens an expression
+   * @param text the text after its {@code ${...}} placeholders have been resolved
+   * @param stored the positions in the text of the characters that must not be executed
+   * @param literal the positions of the characters from values that are marked as literal. They are
+   *     escaped where Spring would interpret them
+   * @param prefix the delimiter that opens a SpEL expression
+   * @param suffix the delimiter that closes it
    */
   public static Verdict examine(
       String text, BitSet stored, BitSet literal, String prefix, String suffix) {
@@ -131,7 +136,11 @@ public final class SpelText {
     return template.append(text, copied, text.length()).toString();
   }
 
-  /** Scans one expression, and returns the position after its suffix. */
+  /**
+   * Checks the SpEL expression whose content starts at the index {@code from}, and returns the
+   * index after its closing delimiter ({@code suffix}). It stops early at a violation or at the end
+   * of the text.
+   */
   private int expression(int from, String suffix) {
     previous = from - 1;
     int at = from;
@@ -207,9 +216,12 @@ public final class SpelText {
   }
 
   /**
-   * Returns the position of the quote that closes the SpEL string opened at {@code open}. A quote
-   * that comes from a stored value marked as literal does not close the string, and is escaped by
-   * doubling.
+   * Returns the index of the quote that closes a SpEL string, or -1 if there is none. A quote
+   * inside a stored value that is marked as literal does not close a string that was opened outside
+   * such a value; it is escaped by doubling instead.
+   *
+   * @param open the index of the string's opening quote
+   * @param from the index at which to start searching
    */
   private int nextQuote(int open, int from) {
     char quote = text.charAt(open);

@@ -40,7 +40,7 @@ public enum ValueRules {
     return isSmallRye() ? "" : this + ":";
   }
 
-  /** Returns the name of these rules in a schema. */
+  /** Returns the name by which a schema's JSON refers to this constant: its name in lowercase. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

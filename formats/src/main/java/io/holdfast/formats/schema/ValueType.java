@@ -64,7 +64,10 @@ public enum ValueType {
   /** A type that only the application can convert, so the store does not check it. */
   UNCHECKED;
 
-  /** The type of this name. One that a later release added is unchecked. */
+  /**
+   * Returns the type that a schema calls by this name, such as {@code big-integer}. An unknown
+   * name, such as one that a later release added, gives {@link #UNCHECKED}.
+   */
   public static ValueType of(String name) {
     return Arrays.stream(values())
         .filter(type -> type.toString().equals(name))

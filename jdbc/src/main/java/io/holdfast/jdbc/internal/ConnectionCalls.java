@@ -262,7 +262,11 @@ public final class ConnectionCalls extends Facade.Own {
     warnings = null;
   }
 
-  /** Adds a warning unless it is already in the chain, because few applications ever clear it. */
+  /**
+   * Adds a warning to the connection's chain of {@link SQLWarning}s, unless one with this message
+   * is already there. Few applications call {@code clearWarnings()}, so the chain would otherwise
+   * keep growing.
+   */
   private synchronized void warn(String message) {
     for (SQLWarning known = warnings; known != null; known = known.getNextWarning()) {
       if (message.equals(known.getMessage())) {

@@ -84,8 +84,9 @@ final class DescendingPages extends KeyPages {
   }
 
   /**
-   * Splits the last unread subrange into one subrange per key, so that it can be read in smaller
-   * pages. Returns false if it has only one key.
+   * Makes the next pages smaller. The unread keys are divided into subranges, which are read from
+   * the highest down. This method lists the keys of the highest subrange, and lets a page start at
+   * each of them. Returns false if that subrange has only one key, and so cannot be split.
    */
   private boolean splitLastPart() {
     List<KeyValue> keys = read(RangeRequest.of(lastParts(1)).keysOnly()).keyValues();

@@ -29,7 +29,10 @@ final class Facade implements InvocationHandler {
   abstract static class Own {
     private Object self;
 
-    /** Returns the proxy that the application holds. */
+    /**
+     * Returns the JDBC object that the application sees, such as its {@code Connection}: the
+     * dynamic proxy that forwards calls to this object.
+     */
     final <T> T self(Class<T> type) {
       return type.cast(self);
     }
@@ -42,7 +45,10 @@ final class Facade implements InvocationHandler {
       return call.run();
     }
 
-    /** Returns the object that the proxy can be unwrapped to as {@code type}, if any. */
+    /**
+     * Returns an object of the given type for JDBC's {@code unwrap} to return, or empty if this
+     * class offers none.
+     */
     <T> Optional<T> as(Class<T> type) {
       return Optional.empty();
     }
@@ -61,8 +67,12 @@ final class Facade implements InvocationHandler {
   }
 
   /**
-   * Creates a proxy of {@code type} that delegates to {@code engine} unless {@code own} has the
-   * method.
+   * Creates the JDBC object that the application sees, as a dynamic proxy.
+   *
+   * @param type the JDBC interface, such as {@code Connection}
+   * @param engine the embedded H2 engine's object, which handles all calls that {@code own} does
+   *     not
+   * @param own implements the methods that the driver handles itself
    */
   static <T> T of(Class<T> type, T engine, Own own) {
     Object proxy =

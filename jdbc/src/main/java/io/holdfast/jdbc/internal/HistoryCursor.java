@@ -84,8 +84,9 @@ final class HistoryCursor extends ForwardCursor {
   }
 
   /**
-   * Searches backwards for the last revision at which the key existed, and makes the deletion after
-   * it the current row. Returns false if there is none.
+   * Finds when the key was deleted, given that it does not exist at a later revision. Reads ever
+   * earlier revisions until one has the key, and makes a deletion at the next revision the cursor's
+   * current row. Returns false if no revision down to {@link #oldest} has the key.
    */
   private boolean findDeletion() {
     while (revision >= oldest) {

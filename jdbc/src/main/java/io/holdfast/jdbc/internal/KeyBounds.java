@@ -20,8 +20,12 @@ final class KeyBounds {
   }
 
   /**
-   * The range from {@code first} to {@code last}, both included and either of them null for no
-   * bound; empty if no key can lie in it.
+   * Converts H2's search bounds to the range of store keys to read; empty if no key can lie between
+   * them.
+   *
+   * @param first the row with the inclusive lower bound, or null for none
+   * @param last the row with the inclusive upper bound, or null for none
+   * @param column the index of the key column in those rows
    */
   static Optional<KeyRange> between(SearchRow first, SearchRow last, int column) {
     Optional<Bytes> low = place(first, column);

@@ -72,9 +72,10 @@ final class KeyCursor extends ForwardCursor {
   }
 
   /**
-   * Reads the range without its inclusive upper bound, and then that key alone. H2 turns {@code
-   * LIKE 'a/%'} into a range that includes {@code a0}, and the query must succeed for a user who
-   * may read only the prefix {@code a/}.
+   * Reads the range's inclusive upper bound, the key {@code last}, in a request of its own, and
+   * skips that key with a warning if the user may not read it. This is needed because H2 turns
+   * {@code LIKE 'a/%'} into a range that includes the key {@code a0}, and such a query must succeed
+   * for a user who may read only the prefix {@code a/}.
    */
   private void readLastApart(Bytes last) {
     pages = KeyPages.of(execution, KeyRange.of(range.key(), last), descending);

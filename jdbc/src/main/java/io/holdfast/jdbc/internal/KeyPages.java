@@ -43,7 +43,10 @@ abstract class KeyPages {
   /** Reads the next page, which is empty only at the end. */
   abstract List<KeyValue> next(boolean withValues);
 
-  /** Rewinds, so that the given keys at the end of the last page are read again. */
+  /**
+   * Moves the read position back, so that the next page starts with the keys in {@code unread}.
+   * They must be the last keys of the page that was read most recently.
+   */
   abstract void again(List<KeyValue> unread);
 
   final int pageSize() {

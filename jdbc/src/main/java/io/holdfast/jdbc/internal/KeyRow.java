@@ -52,7 +52,10 @@ final class KeyRow extends Row {
     return withValue ? keyValue.value() : cursor.fetchValue(keyValue.key());
   }
 
-  /** Returns one column of a key that was read with its value. */
+  /**
+   * Returns the SQL value of one column of the {@code KV} table for a key. {@code keyValue} must
+   * include the key's value, so it must not come from a keys-only read.
+   */
   static Value of(KeyValue keyValue, int column) {
     return switch (column) {
       case KEY -> text(keyValue.key());

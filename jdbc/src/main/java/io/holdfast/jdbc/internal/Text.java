@@ -22,8 +22,10 @@ final class Text {
   }
 
   /**
-   * Converts a search bound from H2 to key bytes. H2 may end a prefix range with an unpaired
-   * surrogate, which has no UTF-8 form; it becomes bytes that sort where {@link KeyOrder} puts it.
+   * Converts the text that H2 gives as a bound of a key range to the bytes that the store compares
+   * keys with. That is normally its UTF-8 form. H2 may, however, end the bound of a prefix search
+   * with an unpaired surrogate, which has no UTF-8 form. The result is then bytes that sort among
+   * the keys as the text does under {@link KeyOrder}.
    */
   static Bytes place(String text) {
     int index = 0;

@@ -220,7 +220,8 @@ final class NativeImageProcessor {
             .flatMap(point -> point.getTargetBean().stream());
     Set<String> names = new TreeSet<>();
     for (BeanInfo bean : Stream.concat(own, configured).toList()) {
-      // If ArC generates this subclass, its fields lead to the bean's interceptors and decorators.
+      // Also register the subclass that ArC (Quarkus' CDI container) may generate for the bean. Its
+      // fields refer to the bean's interceptors and decorators.
       names.add(bean.getBeanClass() + "_Subclass");
       for (ClassInfo type = index.getClassByName(bean.getBeanClass());
           type != null && type.superName() != null;

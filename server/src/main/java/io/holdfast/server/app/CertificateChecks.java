@@ -77,8 +77,8 @@ final class CertificateChecks {
       }
       case PEER_CA -> add(Weight.NOTE, problem.text());
       case EXPIRED, PEER_SETTINGS -> {
-        // Reported elsewhere: DoctorChecks reports expired certificates, and PeerChecks tests the
-        // peer settings by connecting to the peers.
+        // Do not report these two kinds of problem twice: DoctorChecks reports expired
+        // certificates, and PeerChecks tests the peer TLS settings by connecting to the peers.
       }
     }
   }

@@ -34,8 +34,11 @@ public final class CommonCommands {
   private CommonCommands() {}
 
   /**
-   * Runs the commands. The arguments are the temporary member's addresses without and with TLS, and
-   * the folder of its certificates.
+   * Runs common client commands against a temporary member, as the training run for an AOT or CDS
+   * cache.
+   *
+   * @param arguments the member's address without TLS, its {@code HOST:PORT} with TLS, and the
+   *     directory with {@code ca.pem}, {@code trial.pem} and {@code trial.key}
    */
   public static void main(String... arguments) throws Exception {
     Path folder = Files.createTempDirectory("holdfast-trial");

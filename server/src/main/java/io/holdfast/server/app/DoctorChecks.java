@@ -95,7 +95,8 @@ final class DoctorChecks {
   }
 
   private void certificates(String side, TlsOptions tls) {
-    // Without a configured certificate, loading would generate a self-signed one.
+    // Skip the check if no certificate is configured. TlsMaterial.load would generate a self-signed
+    // one, and the checks must not change any file.
     if (tls.own().isEmpty()) {
       return;
     }

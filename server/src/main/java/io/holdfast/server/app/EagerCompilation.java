@@ -25,7 +25,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class EagerCompilation {
 
-  /** The file with the compiler directive, which the launcher writes next to the AOT cache. */
+  /**
+   * The name of the file with the HotSpot compiler directive that makes threads wait for the JIT
+   * compiler. The launcher script writes it next to the AOT cache.
+   */
   private static final String DIRECTIVES = "compiler-directives.json";
 
   /**
@@ -92,8 +95,9 @@ final class EagerCompilation {
   }
 
   /**
-   * Returns the path of the eagerly compiled AOT cache, or an empty string. Avoids
-   * ManagementFactory, which would first look up all platform beans.
+   * Returns the path of this JVM's AOT cache if the JVM runs with {@code -XX:+AOTCompileEagerly},
+   * and otherwise an empty string. It reads the options by reflection, because ManagementFactory
+   * would first look up all platform beans.
    */
   private static String eagerlyCompiledCache() {
     try {

@@ -63,8 +63,11 @@ final class FishCompletion {
   }
 
   /**
-   * Returns the fish condition that holds once the command {@code path} has been typed, but none of
-   * its subcommands.
+   * Returns a fish shell condition that is true once a command has been typed, but none of its
+   * subcommands.
+   *
+   * @param path the words of the command without the program's name, such as {@code [member, add]}
+   * @param below the command's subcommands, by name
    */
   private static String condition(List<String> path, Map<String, CommandLine> below) {
     if (path.isEmpty()) {

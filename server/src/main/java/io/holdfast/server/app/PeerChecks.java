@@ -82,8 +82,8 @@ final class PeerChecks {
           member.name().isEmpty() ? Long.toHexString(member.memberId()) : member.name(),
           member.peerUrls().stream().map(MemberUrl::parse).toList());
     }
-    // Behind NAT, a member may not reach its own address. The caller then falls back to
-    // --initial-cluster.
+    // The list lacks this member if it could not reach its own peer URL, as can happen behind NAT.
+    // Return empty then, so that the caller falls back to --initial-cluster.
     return members.containsKey(options.name()) ? Optional.of(members) : Optional.empty();
   }
 

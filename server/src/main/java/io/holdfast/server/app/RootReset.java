@@ -32,8 +32,8 @@ final class RootReset {
     }
     try {
       byte[] content = Files.readAllBytes(file);
-      // The file is deleted first, so that a later start cannot undo a later change of the
-      // password.
+      // Delete the file before resetting the password. If it stayed, the member's next start would
+      // reset the password again, and undo any change made since.
       Files.delete(file);
       PlatformFiles.syncDirectory(file.getParent());
       reset(member, SavedText.of(content).lines().findFirst().orElse(""));
@@ -60,8 +60,8 @@ final class RootReset {
         auth.certified(User.ROOT)
             .from(new Origin("", "ResetRootPassword", System.currentTimeMillis()));
     auth.userChangePassword(root, User.ROOT, password).toCompletableFuture().join();
-    // Sign in to verify the reset, because a user that was created without a password ignores the
-    // change.
+    // Sign in to verify that the new password works. If root was created as a user without a
+    // password, the password change above has no effect.
     auth.authenticate(User.ROOT, password).toCompletableFuture().join();
   }
 }

@@ -127,9 +127,10 @@ record AccessCreation(
   }
 
   /**
-   * Returns whether an existing role with the expected name belongs to this application. It does if
-   * it already has the wanted access for the grant's first profile. It also does if an interrupted
-   * creation left it behind: it then has no other permissions, and no user has it.
+   * Returns whether an existing role, whose name is the one that the application needs, really
+   * belongs to the application. It does if it already has the permissions that {@code grant} gives
+   * for the first of its profiles. It also does if an interrupted creation of the application left
+   * it behind: it then has no permissions other than the {@code wanted} ones, and no user has it.
    */
   private boolean isOwn(Role role, ApplicationGrant grant, Map<String, AccessKind> wanted) {
     ApplicationGrant first =

@@ -51,8 +51,11 @@ final class AccessDeletion {
   private final Map<String, List<Permission>> onLayers = new HashMap<>();
 
   /**
-   * Creates the planner. The server's other features must already have added their deletion steps
-   * to {@code parts}, because they also record there which roles must be kept.
+   * Prepares to plan the deletion of an application's roles and users.
+   *
+   * @param parts the plan for deleting the application, to which this object adds its steps. The
+   *     server's other features must already have added theirs, because they also record there
+   *     which roles must be kept
    */
   AccessDeletion(FeatureContext context, ApplicationDeletion parts) {
     this.context = context;
@@ -96,8 +99,9 @@ final class AccessDeletion {
       } else {
         parts.describe(
             Stage.ACCESS, "permissions of the role " + role.name() + " on the application");
-        // Revoke the permissions on the application's own keys last: if the deletion is interrupted
-        // and repeated, it finds the role by them.
+        // Revoke the role's permissions on shared layers first, and those on the application's own
+        // keys last. If the deletion is interrupted and run again, the latter are what identifies
+        // the role as one of this application's.
         Stream.concat(onLayers.getOrDefault(role.name(), List.of()).stream(), own.stream())
             .forEach(one -> parts.run(Stage.ACCESS, revoke(role, one)));
       }
@@ -124,9 +128,10 @@ final class AccessDeletion {
         .map(AccessDeletion::start)
         .filter(coordination::isInstance)
         .forEach(prefixes::add);
-    // The keys of instance reports and rollout assignments have no prefix such as config/, so an
-    // application of the same name under another prefix shares them. Keep those permissions if the
-    // role also serves such an application.
+    // The keys of instances' status reports and rollout assignments contain only the application's
+    // name, not its root such as config/. Two applications with the same name under different roots
+    // therefore share them. If the role also serves such an application, do not revoke its
+    // permissions on those keys.
     List<String> byName =
         List.of(ReportKey.prefixOf(keys.application()), Assignment.PREFIX + keys.readers());
     boolean hasNamesake =

@@ -254,8 +254,9 @@ final class Creation {
       }
     }
     response.addNotes("New values are encrypted at rest.");
-    // Responses mask all encrypted values by default. For a new application, write the key that
-    // limits masking to secrets. An existing application keeps its setting.
+    // By default, API responses mask every value that is encrypted at rest, even if it is no
+    // secret. For a new application, write the marker key that turns this off, so that only its
+    // secrets are masked. An existing application keeps its setting.
     if (!response.getExisted() && !exists(store, Key.of(UnmaskedKeys.ALL))) {
       steps.add(createKey(Key.of(UnmaskedKeys.of(keys.target()))));
     }

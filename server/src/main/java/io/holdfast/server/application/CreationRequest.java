@@ -117,8 +117,9 @@ record CreationRequest(
       findings.refuse(Kind.INVALID, reserved.getMessage(), "");
       return;
     }
-    // In a group of profiles such as prod+mysql, the first selects the credentials, so it must not
-    // occur in another group.
+    // Profiles that are active together, such as prod+mysql, form a group. Its instances'
+    // credentials are looked up by its first profile, so that profile must not occur in another
+    // group.
     if (layout.profiles().stream()
         .anyMatch(
             first -> layout.groups().stream().filter(one -> one.contains(first)).count() > 1)) {
@@ -159,7 +160,10 @@ record CreationRequest(
     }
   }
 
-  /** Whether the credentials ask for a user with a password. */
+  /**
+   * Returns whether an application's instances are to sign in as a user with a password. The
+   * request either has the password, or says that a new one is chosen (a preview may leave it out).
+   */
   static boolean hasUser(InstanceCredentials credentials) {
     return credentials.getNewPassword() || !credentials.getPassword().isEmpty();
   }

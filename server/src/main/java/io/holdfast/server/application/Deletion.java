@@ -41,11 +41,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Plans the deletion of an application. It combines what other features delete, such as drafts and
- * history, with the application's keys, roles and users.
+ * Plans the deletion of an application: of its keys, roles and users, and of what the server's
+ * other features keep about it, such as drafts and history.
  *
- * <p>A marker key exists while the deletion runs. It makes a concurrent creation fail, and lets an
- * interrupted deletion be repeated.
+ * <p>While the deletion runs, a key in the store marks it as in progress. That key makes a
+ * concurrent creation fail, and lets an interrupted deletion be repeated.
+ *
+ * @param parts collects the steps of the deletion
+ * @param findings collects the errors and warnings for the response
  */
 record Deletion(FeatureContext context, ApplicationDeletion parts, Findings findings) {
   private static final String MARKERS = RecordKeys.FOLDER + "deletions/";
@@ -168,9 +171,9 @@ record Deletion(FeatureContext context, ApplicationDeletion parts, Findings find
   }
 
   /**
-   * Plans the deletion of the application's list of shared layers. It comes after the roles are
-   * cleaned up, because the list shows which of their permissions were granted for this
-   * application.
+   * Adds the step that deletes the stored list of the shared layers that the application uses. The
+   * step must run after the application's roles are cleaned up, because that cleanup needs the list
+   * to tell which permissions were granted for this application.
    */
   private static void addSharedLayers(ApplicationDeletion parts, KeyValueService store) {
     ApplicationKeys keys = parts.application();

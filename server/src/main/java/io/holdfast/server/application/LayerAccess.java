@@ -94,7 +94,10 @@ record LayerAccess(FeatureContext context, ApplicationKeys application, Applicat
     return Key.of(permission.range().start()).toString();
   }
 
-  /** Returns the read permissions on the layer that each role lacks, by role name. */
+  /**
+   * Returns the permissions to grant so that the application's roles can read the shared layer, by
+   * role name. Roles that need none are omitted.
+   */
   SortedMap<String, List<Permission>> missing() {
     SortedMap<String, List<Permission>> missing = new TreeMap<>();
     for (Role role : roles()) {
@@ -121,8 +124,10 @@ record LayerAccess(FeatureContext context, ApplicationKeys application, Applicat
   }
 
   /**
-   * Returns the read permissions on the shared layer that can be revoked, by role name. A role is
-   * omitted if it also needs the layer for another application.
+   * Returns the read permissions on the shared layer that the application's roles hold and that can
+   * be revoked, by role name. A role is omitted if it also needs the layer for another application.
+   *
+   * @param records tells which shared layers each of those other applications was granted
    */
   SortedMap<String, List<Permission>> revocable(NamedLayers records) {
     SortedMap<String, List<Permission>> held = new TreeMap<>();

@@ -80,8 +80,9 @@ final class LayerChange {
   }
 
   /**
-   * Adds the transaction conditions for starting to use a shared layer. The write then fails if
-   * that layer is deleted concurrently, or if one shared layer would end up using another.
+   * Adds conditions to the transaction that makes the application use the shared layer {@code
+   * layer}. They make it fail if that layer is being deleted concurrently. They also make it fail
+   * if a concurrent change would result in one shared layer using another, which is not allowed.
    */
   void adding(ApplicationKeys layer) {
     Stream.of(NamedLayers.keyOf(layer), Deletion.markerOf(layer), CreationRecord.keyOf(layer))

@@ -271,7 +271,10 @@ final class LayerUse {
     }
   }
 
-  /** Returns the caller's request for approval of the new list of shared layers. */
+  /**
+   * Creates the record that asks for approval of the application's new list of shared layers, with
+   * the signed-in caller (if any) as its author.
+   */
   private LayerRecord.Proposal proposal() {
     Optional<Caller.SignedIn> author =
         who.caller() instanceof Caller.SignedIn known ? Optional.of(known) : Optional.empty();

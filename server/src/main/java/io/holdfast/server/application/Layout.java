@@ -41,9 +41,10 @@ record Layout(ApplicationKeys keys, List<List<String>> groups) {
   private static final List<Kind> TEAM = List.of(Kind.EDITOR, Kind.APPROVER, Kind.VIEWER);
 
   /**
-   * Reconstructs which profiles are active together, such as {@code prod+mysql}, from the existing
-   * roles. The role of a profile's instances may read the layers of all profiles that are active
-   * with it.
+   * Reconstructs an application's layout from its existing RBAC roles, which show the profiles that
+   * are active together. For example, if the role of the {@code prod} instances also has a
+   * permission on the {@code mysql} layer, and {@code mysql} has no role of its own, the two form
+   * the group {@code prod+mysql}.
    */
   static Layout of(ApplicationKeys keys, List<String> profiles, AuthState auth) {
     Layout names = new Layout(keys, List.of());
@@ -98,8 +99,11 @@ record Layout(ApplicationKeys keys, List<List<String>> groups) {
   }
 
   /**
-   * Returns the access to the application's layers that each of its roles gets, by role name.
-   * Throws IllegalArgumentException if the application's key prefix is reserved.
+   * Returns the application's RBAC roles by name, each with the access that it gets to the
+   * application's layers. There is a role for editors, one for approvers, one for viewers, and one
+   * for the instances of each of the {@link #profiles}.
+   *
+   * @throws IllegalArgumentException if the application's key prefix is reserved
    */
   Map<String, ApplicationGrant> grants() {
     Map<String, ApplicationGrant> roles = new LinkedHashMap<>();
@@ -112,13 +116,17 @@ record Layout(ApplicationKeys keys, List<List<String>> groups) {
     return roles;
   }
 
-  /** Returns the permissions of each role, by role name and then by prefix. */
+  /**
+   * Returns the permissions of the application's RBAC roles: for each role name, a map from key
+   * prefix to the access that the role gets there.
+   */
   Map<String, SortedMap<String, AccessKind>> permissions() {
     Map<String, SortedMap<String, AccessKind>> roles = new LinkedHashMap<>();
     grants().forEach((role, grant) -> roles.put(role, permissionsOf(grant)));
     for (String profile : profiles()) {
-      // For profiles that are active together, such as prod+mysql, grant only the locks and
-      // elections of prod. Otherwise prod+mysql and dev+mysql would share those of mysql.
+      // Grant the role access to the lock and election keys of this profile only, even if another
+      // profile is active with it. Otherwise the instances of prod+mysql and dev+mysql would share
+      // the locks and elections of mysql.
       List<String> own = List.of(profile.isEmpty() ? CoordinationKeys.DEFAULT_PROFILE : profile);
       roles.get(role(profile, Kind.INSTANCE)).putAll(permissionsOf(grant(Kind.COORDINATOR, own)));
     }
@@ -158,7 +166,10 @@ record Layout(ApplicationKeys keys, List<List<String>> groups) {
     return user("") + "-on-call";
   }
 
-  /** Returns the editors' permissions, plus the permission to skip the application's approvals. */
+  /**
+   * Returns the permissions of the application's on-call role, by key prefix. They are those of its
+   * editor role, plus the permission to change its values without an approval.
+   */
   SortedMap<String, AccessKind> onCallPermissions() {
     SortedMap<String, AccessKind> all = new TreeMap<>(permissions().get(role("", Kind.EDITOR)));
     all.put(OnCall.prefixOf(keys), AccessKind.WRITE);

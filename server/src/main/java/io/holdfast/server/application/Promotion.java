@@ -164,9 +164,10 @@ final class Promotion {
   }
 
   /**
-   * Returns the value to store for a copied property. It keeps the target key's content type,
-   * unless applications would then read it differently than the source, for example by expanding a
-   * literal value or dropping a final line break.
+   * Returns the value and content type to store under the target {@code key} for a copied property.
+   * The key keeps its current content type, unless applications would then read the text
+   * differently than they read the source value ({@code origin}). For example, they must not expand
+   * {@code ${...}} if the source is marked as literal, nor drop a final line break.
    */
   private StoredValue valueOf(PropertyUpdate.Write copy, StoredValue origin, Octets key) {
     String text = copy.value();
@@ -378,8 +379,9 @@ final class Promotion {
   }
 
   private void add(Octets key, Optional<StoredValue> value, KeyUpdate update, Hasher id) {
-    // Keys with a lease are not deleted, except another spelling of a promoted property, which
-    // could otherwise override it.
+    // An empty value means that the target key is to be deleted. Skip that if the key has a lease,
+    // unless it sets a promoted property under another spelling (a/b for a.b) and so could override
+    // the promoted value.
     if (value.isEmpty() && leased.contains(key) && !update.duplicates().contains(key)) {
       response.addLeasedKeys(bytes(key));
       return;

@@ -16,10 +16,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The source and target folders of a validated promotion request.
+ * A validated request to copy (promote) values from one key prefix to another, such as from {@code
+ * config/shop,staging/} to {@code config/shop,prod/}.
  *
- * @param source the source folder, ending with a slash; if single properties are promoted, the
- *     layer of the source's highest-priority profile
+ * @param source the prefix to copy from, ending with a slash. A request for individual properties
+ *     may name several profiles, as in {@code config/shop,eu,prod/}; this is then the layer of the
+ *     last one, which has the highest priority
+ * @param target the prefix to copy to, in the same form
  */
 record PromotionScope(PromotionRequest request, String source, String target) {
   private static final int FOLDER_CHARS_MAX = 1_000;

@@ -60,8 +60,10 @@ record Settings(
   }
 
   /**
-   * Returns the settings with the members' advertised URLs, or empty if there are none. The
-   * caller's endpoint is not used, because it may be a single member or a proxy.
+   * Returns the Maven dependency and the {@code application.properties} lines with which an
+   * application connects to the store; empty if no member advertises a usable URL. The lines use
+   * the members' advertised URLs. The endpoint that the caller connected to is not used, because it
+   * may be a single member or a proxy.
    */
   Optional<ApplicationSettings> of(List<ClusterMember> members) {
     boolean tls = !hosts(members, "https://").isEmpty();

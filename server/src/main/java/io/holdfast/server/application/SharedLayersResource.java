@@ -44,7 +44,7 @@ public class SharedLayersResource {
           boolean approve,
       @Schema(description = Bodies.PREVIEW) boolean preview) {}
 
-  /** The response to {@link NewLayerList}. */
+  /** The response to a request that sets an application's list of shared layers. */
   public record UsedLayers(
       @Schema(description = "What changes in the store. A preview has not changed it.")
           List<String> parts,
@@ -67,7 +67,10 @@ public class SharedLayersResource {
       @Schema(description = "Take the permissions back.") boolean revoke,
       @Schema(description = Bodies.PREVIEW) boolean preview) {}
 
-  /** The response to {@link NewLayerShare}. */
+  /**
+   * The response to a request that grants or revokes an application's read permission on a shared
+   * layer.
+   */
   public record SharedLayer(
       @Schema(description = "What changes in the store. A preview has not changed it.")
           List<String> parts,

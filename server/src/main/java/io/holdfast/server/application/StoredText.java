@@ -33,7 +33,10 @@ final class StoredText {
     return Splitter.on(' ').splitToList(valueOf(pair));
   }
 
-  /** Returns the name of the instance that wrote a value, or an empty text. */
+  /**
+   * Returns the name of the application instance that wrote a key, from the {@code instance=NAME}
+   * field in the key's value; an empty string if there is no such field.
+   */
   static String instanceIn(KeyValue pair) {
     return fieldsOf(pair).stream()
         .filter(field -> field.startsWith(InstanceName.FIELD))

@@ -88,7 +88,8 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
   private AuditLog(Path path, LogRotation rotation, Clock clock) throws IOException {
     if (Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
-      // Created with access only for its owner, as it names keys that not everyone may read.
+      // Create the audit log file so that only its owner can access it, because it names keys that
+      // not every user may read.
       new RealDisk().open(path, Disk.Mode.CREATE).close();
     }
     this.path = path;

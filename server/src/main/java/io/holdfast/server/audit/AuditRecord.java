@@ -45,9 +45,10 @@ public record AuditRecord(
   }
 
   /**
-   * Creates a record about the audit log itself.
+   * Creates a record that marks a break in the audit log itself, instead of describing a request.
    *
-   * @param call {@link #LOST} or {@link #RESET}
+   * @param call {@link #LOST} if records are missing, or {@link #RESET} if a new Raft log begins
+   * @param names text that describes the break, such as which revisions are missing
    * @param index the Raft index after which the audit log continues; 0 if that does not change
    * @param revision the store's revision at that index
    */

@@ -52,8 +52,9 @@ final class AuditedCommands implements AppliedTrail {
     long appliedIndex = applier.appliedIndex();
     long revision = applier.store().currentRevision();
     long lastIndex = trail.lastIndex();
-    // An entry is durable in the WAL before it is applied and audited, so an audit log with a later
-    // index belongs to another Raft log.
+    // Detect an audit log that was written for another Raft log, as before a restore. An entry is
+    // durable in the WAL before it is applied and audited, so this member's own audit log never
+    // ends at a higher index than the member has.
     boolean foreign = lastIndex > Math.max(logIndex, appliedIndex);
     AuditedCommands commands =
         new AuditedCommands(trail, foreign ? appliedIndex : lastIndex, wallMillis);

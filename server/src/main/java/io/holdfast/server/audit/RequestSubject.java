@@ -43,8 +43,8 @@ final class RequestSubject {
 
   private void look(Message message) {
     if (message instanceof FiringAlert || message instanceof JoinRequest) {
-      // Do not audit the names in these requests. They are free text, which the store encrypts at
-      // rest along with the application's values.
+      // Record nothing from these two message types in the audit log. Their name fields are free
+      // text, which the store encrypts at rest along with the application's values.
       return;
     }
     ByteString key = null;

@@ -70,10 +70,13 @@ final class ArchiveCleanup {
   }
 
   /**
-   * Frees space in the archive after a failed write. Expired backups are deleted after any failure,
-   * because not every S3 server reports that it is full.
+   * Frees space in the WAL archive after a write to it has failed. Expired backups are deleted
+   * whatever the failure was, because not every S3 server reports that it is full.
    *
-   * @param need present if the archive is full
+   * @param write what could not be written: log entries or a base snapshot
+   * @param need computes how much space the write needs; present only if the archive is known to be
+   *     full
+   * @param between called periodically, so that the caller can do urgent work or abort
    */
   void afterFailure(Write write, Optional<Need> need, Interlude between) throws IOException {
     if (write != lastFailed) {

@@ -37,8 +37,9 @@ public final class BackupFeature implements ServerFeature {
   }
 
   private static void archive(FeatureContext context, ArchiveOptions options) {
-    // Create this thread first: resources close in reverse order, and the archiver must be closed
-    // before shutdown waits for the thread.
+    // Create the restore verification's thread before the archiver. Resources are closed in reverse
+    // order, and the archiver must be closed before shutdown waits for this thread, because that is
+    // what aborts a running verification.
     Executor verifier = context.thread("-rehearsal");
     WalArchiver archiver =
         new WalArchiver(context.member(), options, reserve(context), context.thread("-archive"));

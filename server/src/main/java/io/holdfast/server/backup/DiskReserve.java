@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 /** Checks whether a backup fits on a disk, leaving the space that the member needs for writes. */
 record DiskReserve(MemberContext member, LongSupplier watermarkBytes) {
   /**
-   * The safety margin that must stay free on the data disk after a backup, per byte of the backup.
-   * The margin comes on top of the watermark (the free space below which the member refuses puts),
-   * and is capped at the size of the watermark.
+   * The safety margin that must stay free on the data disk after a backup is written, as a multiple
+   * of the backup's size. The margin is added to the watermark (the free space below which the
+   * member refuses puts), and is never larger than the watermark.
    */
   private static final int MARGIN_PER_BYTE = 100;
 
@@ -35,7 +35,10 @@ record DiskReserve(MemberContext member, LongSupplier watermarkBytes) {
     return forBytes(directory, sizeBytes + keptFree);
   }
 
-  /** Like {@link #forBackup}, with the size of the store's records as an estimate. */
+  /**
+   * Like {@link #forBackup}, for a backup whose size is not known yet. It is estimated as the total
+   * size of the store's records.
+   */
   Optional<Shortage> forNextBackup(Path directory) throws IOException {
     return forBackup(directory, member.applier().backend().logicalBytes());
   }

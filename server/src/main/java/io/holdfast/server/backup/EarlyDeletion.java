@@ -17,8 +17,9 @@ final class EarlyDeletion {
   private OptionalLong freeBefore = OptionalLong.empty();
 
   /**
-   * Returns how many bytes of old backups to delete so that the new one fits. The result is empty
-   * if deleting more is pointless, because earlier deletions did not make room.
+   * Returns how many bytes of old backups to delete so that a new backup, for which space is short,
+   * fits. The result is empty if deleting more is pointless, because earlier deletions did not make
+   * room.
    */
   OptionalLong missingBytes(Shortage shortage) {
     long missing;
@@ -29,9 +30,9 @@ final class EarlyDeletion {
       freeBefore = OptionalLong.empty();
       missing = shortage.neededBytes() - shortage.freeBytes();
     } else {
-      // The free space is unknown, so estimate it by the bytes that were written before the
-      // failure. If all bytes were written and the write still failed, that says nothing, so assume
-      // 0.
+      // The free space cannot be measured (as in an S3 bucket), so freeBytes() is how much was
+      // written before the write failed. Use that as an estimate of the free space. If everything
+      // was written and the write still failed, the number means nothing, so assume 0.
       long written = shortage.freeBytes() < shortage.neededBytes() ? shortage.freeBytes() : 0;
       missing = shortage.neededBytes() - Math.max(written, deletedBytes);
     }
@@ -45,7 +46,10 @@ final class EarlyDeletion {
     }
   }
 
-  /** Forgets the earlier deletions, after a successful write. */
+  /**
+   * Forgets how much was deleted to make room, so that the next shortage of space is judged afresh.
+   * Call it after a backup was written successfully.
+   */
   void reset() {
     deletedBytes = 0;
     freeBefore = OptionalLong.empty();

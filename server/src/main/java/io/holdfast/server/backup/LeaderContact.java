@@ -36,8 +36,9 @@ final class LeaderContact {
   }
 
   /**
-   * Returns how far this member may lag behind the cluster for the WAL archive to still timestamp
-   * an entry or base snapshot with the member's current time.
+   * Returns the maximum time, in nanoseconds, by which this member may lag behind the cluster and
+   * still count as up to date. Only then may the WAL archive use the member's current time as the
+   * timestamp of a log entry or base snapshot.
    */
   static long delayNanosMax(MemberContext member) {
     long timeouts = (long) DELAY_ELECTION_TIMEOUTS * member.config().electionTimeoutMillis();

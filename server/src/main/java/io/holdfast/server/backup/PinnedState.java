@@ -15,9 +15,11 @@ record PinnedState(
     SnapshotContent content, MvccStore store, Position position, long compactRevision)
     implements AutoCloseable {
   /**
-   * Waits for a state that includes everything the cluster has committed so far.
+   * Waits until this member has applied everything that the cluster has committed so far, and
+   * returns a consistent view of its state at that point.
    *
-   * @param onLoop called on the Raft loop, before the next entry is applied
+   * @param onLoop called with the view's log position on the Raft loop, before the next log entry
+   *     is applied
    */
   static PinnedState take(MemberContext member, Consumer<Position> onLoop) throws IOException {
     CompletableFuture<PinnedState> answer = new CompletableFuture<>();

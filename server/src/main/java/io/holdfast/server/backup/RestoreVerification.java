@@ -184,8 +184,9 @@ final class RestoreVerification implements Duty {
       secondStore.add(secondStoreBytes());
       compare(chain.name(), position, expected);
     } catch (IOException e) {
-      // The archive may be corrupt, so have a new base snapshot written. Do not if the verification
-      // only ran out of disk space: a new snapshot might force an older one to be deleted.
+      // The verification failed, so the archive may be corrupt: make the archiver write a new base
+      // snapshot. Skip that if the cause was a full disk, because a new snapshot might then force
+      // an older one to be deleted.
       if (Throwables.getCausalChain(e).stream().noneMatch(RestoreVerification::isNoSpace)) {
         archiver.renew();
       }

@@ -193,7 +193,9 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
   }
 
   /**
-   * Returns the size of a base snapshot, but at least the estimate that the free-space check uses.
+   * Returns the bytes needed to write a base snapshot (the store's whole state) to the WAL archive
+   * now. The result is at least the size of the store's records, which is the estimate that {@link
+   * DiskReserve#forNextBackup} uses.
    */
   private long baseBytes() throws IOException {
     try (PinnedState state = PinnedState.take(member, start -> {})) {
@@ -228,8 +230,9 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
         closed
             || chain.pending().bytes() > 0
             || quietMillis >= QUIET_INTERVALS * options.interval().toMillis();
-    // Mark the archive as complete up to the last time that the leader has confirmed. The current
-    // time could be wrong, because a partitioned member misses commits.
+    // Record that the archive lacks no entry up to the last time at which the leader confirmed that
+    // this member was up to date. The current time must not be used: a partitioned member may have
+    // missed entries that were committed since.
     if (writes) {
       chain.pending().advanceTo(contact.completeUntilMillis());
     }
@@ -241,11 +244,12 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
   private void deleteUnfinished() throws IOException {
     if (unfinished.isPresent()) {
       ChainName left = unfinished.get();
-      // List the folder only to test that the archive is reachable. The deletion below is attempted
-      // just once, and that attempt must not be wasted on an outage.
+      // List the incomplete base snapshot's folder only to throw if the archive is unreachable. The
+      // folder's deletion, below, is attempted just once, and that attempt must not be wasted on an
+      // outage.
       store.list(left.text());
-      // Deletion is attempted only once: an archive that forbids deleting must still get a base
-      // snapshot.
+      // Forget the incomplete base snapshot before deleting it, so that a failed deletion is not
+      // retried. Otherwise an archive that forbids deleting would never get a new base snapshot.
       unfinished = Optional.empty();
       ChainRetention.delete(store, left, this::requireOpen);
     }
@@ -285,8 +289,9 @@ final class WalArchiver implements Duty, AppliedListener, AutoCloseable {
   }
 
   /**
-   * Starts queuing the log entries that follow a new base snapshot. Runs on the Raft loop, possibly
-   * after the worker thread has stopped waiting for the queue.
+   * Creates the queue for the log entries that follow a new base snapshot at {@code start}, and
+   * passes it to the archiver's worker thread by completing {@code wanted}. Runs on the Raft loop.
+   * If the worker has already stopped waiting, the queue is dropped again.
    */
   private void follow(Position start, CompletableFuture<PendingEntries> wanted) {
     PendingEntries queue = new PendingEntries(start, options.pendingBytesMax());

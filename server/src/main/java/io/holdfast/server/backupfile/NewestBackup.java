@@ -22,8 +22,11 @@ public record NewestBackup(long millis, boolean overdue) {
   }
 
   /**
-   * Determines whether a backup is overdue for a member that has been running since {@code
-   * startMillis}.
+   * Returns the status of a member's newest backup. A new backup is overdue if the newest is older
+   * than {@code ageMax}, unless the member has only just started. All times are epoch milliseconds.
+   *
+   * @param millis the time of the newest backup; 0 if none is known
+   * @param startMillis when the member started
    */
   public static NewestBackup of(long millis, Duration ageMax, long startMillis, long nowMillis) {
     return new NewestBackup(

@@ -96,8 +96,9 @@ final class CaRotation {
   }
 
   /**
-   * Returns the rotation step to run next. After {@code cluster rebuild} that is {@code issue}: the
-   * new CAs are already current, but the peer certificates are still from the old CA.
+   * Returns the step of the CA rotation to run next. If {@code holdfast cluster rebuild} has
+   * created new CAs, that is {@code issue}: the new CAs are already in use for signing, but the
+   * members' peer certificates are still from the old CA.
    */
   private Step due() {
     if (change.exists(NEXT)) {
@@ -147,15 +148,17 @@ final class CaRotation {
   private void finish(int days) throws IOException {
     requireInstalled();
     dropPrevious();
-    // Renew the server certificates, because each records the version of the cluster folder that
-    // issued it. A later command can then detect that it runs on an older copy of the folder, which
-    // would still trust the old CAs.
+    // Renew the certificates of the members' client ports, because each records the version of the
+    // cluster folder (the directory from holdfast init) that issued it. From the running members'
+    // certificates, a later command can then detect that it was given an older copy of that
+    // directory, which would still trust the old CAs.
     certificates.renewClientPorts(days);
   }
 
   /**
-   * Removes the old CAs from an outdated copy of the cluster folder, if a member's exported files
-   * show that {@code rotate-ca finish} has already run.
+   * Stops trusting the CAs from before a rotation if the members have already done so. This repairs
+   * a copy of the cluster folder that was made before {@code rotate-ca finish} ran. That step is
+   * known to have run if a member's peer CA file, as copied from its host, has none of the old CAs.
    */
   void catchUpWithHosts() throws IOException {
     if (change.exists(previousCas(Side.PEER)) && certificates.areFromCurrentCa(Side.PEER)) {

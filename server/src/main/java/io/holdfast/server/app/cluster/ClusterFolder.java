@@ -89,9 +89,10 @@ final class ClusterFolder {
   }
 
   /**
-   * Stages the bookkeeping files that every command maintains: the members' copies of the client
-   * CAs, the list of folder versions (generations) and {@code .gitignore}. A folder from an earlier
-   * release may lack them.
+   * Stages the files that every {@code holdfast cluster} command keeps up to date: each member's
+   * copy of the CAs that clients trust, the list of this directory's versions (one is added if the
+   * command changes any file), and {@code .gitignore}. A directory that an earlier release created
+   * may lack these files.
    */
   void seal() throws IOException {
     new FolderCertificates(this).shareClientTrust();
@@ -227,7 +228,15 @@ final class ClusterFolder {
         .collect(Collectors.joining(","));
   }
 
-  /** Updates the endpoints in an admin script, and also its paths, in case the folder has moved. */
+  /**
+   * Updates a script in {@code admin/} that sets the command line's environment variables, if it
+   * exists. It rewrites the endpoints, and the paths of the CA and password files in case the
+   * cluster folder has moved.
+   *
+   * @param name {@code env.sh} or {@code env.ps1}
+   * @param escapedQuote how the script's shell writes a single quote inside single quotes
+   * @param byteOrderMark the text to put at the start of the file; may be empty
+   */
   private void updateScript(
       String name, String endpoints, String escapedQuote, String byteOrderMark) throws IOException {
     Path script = Path.of("admin", name);

@@ -76,9 +76,9 @@ final class FolderCertificates {
   }
 
   /**
-   * Returns the ports (client, peer) for which Holdfast may renew this member's certificate. It may
-   * if the issuer is any CA that Holdfast generated, not only the current one. A renewal therefore
-   * also repairs a certificate from the wrong CA.
+   * Returns which of a member's two certificates, for the client port and the peer port, Holdfast
+   * may renew. It may renew one that was issued by any CA that Holdfast generated, not only by the
+   * current CA. Renewing therefore also repairs a certificate from the wrong CA.
    */
   List<Side> managedSides(MemberFolder member) {
     return Stream.of(Side.values())
@@ -126,9 +126,9 @@ final class FolderCertificates {
   }
 
   /**
-   * Copies the CAs that clients trust ({@code admin/ca.pem}) into each member's folder. A member is
-   * skipped if it has no copy yet and its certificate is from an unknown CA. Clients must then get
-   * their trusted CAs from somewhere other than {@code admin/ca.pem}.
+   * Copies {@code admin/ca.pem}, which has the CAs that clients trust, into each member's folder. A
+   * member is skipped if it has no copy yet and its certificate is from an unknown CA, because its
+   * clients evidently get their trusted CAs from another file.
    */
   void shareClientTrust() throws IOException {
     for (MemberFolder member : folder.members()) {
@@ -277,18 +277,25 @@ final class FolderCertificates {
     return wanted.equals(presented(member));
   }
 
-  /** Whether a server accepts TLS connections at the member's address. */
+  /**
+   * Returns whether a TLS server responds at the member's client URL. The handshake must either
+   * succeed, or fail only because the server's certificate is rejected.
+   */
   boolean isRunning(MemberFolder member) {
     try {
       presented(member);
       return true;
     } catch (IOException failed) {
-      // An expired or unknown certificate still comes from a running server.
+      // If the TLS handshake failed because the certificate is expired or untrusted, a server did
+      // present it, so the member is running.
       return failed.getCause() instanceof CertificateException;
     }
   }
 
-  /** Whether any server accepts TLS connections at the member's address, trusted or not. */
+  /**
+   * Returns whether a TLS server presents any certificate at the member's client URL. The
+   * certificate is not verified.
+   */
   boolean isListening(MemberFolder member) {
     return unverified(member).isPresent();
   }

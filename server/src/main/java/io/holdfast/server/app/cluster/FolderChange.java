@@ -105,7 +105,10 @@ final class FolderChange implements AutoCloseable {
     }
   }
 
-  /** Removes a file from the staged change. */
+  /**
+   * Deletes the staged new version of a file, if there is one, so that committing does not install
+   * it.
+   */
   void discard(Path file) throws IOException {
     Files.deleteIfExists(staging.resolve(FILES).resolve(file));
   }
@@ -114,7 +117,10 @@ final class FolderChange implements AutoCloseable {
     removals.setProperty(path.toString(), "");
   }
 
-  /** Moves a folder away instead of deleting it, because a member may have run in it. */
+  /**
+   * Stages the removal of a member's folder, and returns the path under {@link #RETIRED} to which
+   * it will be moved. It is moved instead of deleted because a member may have run in it.
+   */
   Path retire(Path folder) throws IOException {
     Path target = Path.of(RETIRED).resolve(folder);
     for (int number = 2; Files.exists(root.resolve(target)); number++) {
@@ -166,8 +172,9 @@ final class FolderChange implements AutoCloseable {
           move(root.resolve(path), root.resolve(pending.getProperty(path)));
         }
       }
-      // The old files are now removed. Delete the list of them before installing new files at the
-      // same paths, so that a retry after a crash does not remove the new ones.
+      // list is the file that names the paths to remove, and they are now gone. Delete it before
+      // installing new files at the same paths, so that a retry after a crash does not remove the
+      // new files.
       Files.delete(list);
       PlatformFiles.syncDirectory(committed);
     }

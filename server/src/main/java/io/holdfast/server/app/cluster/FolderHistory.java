@@ -24,8 +24,9 @@ final class FolderHistory {
   }
 
   /**
-   * Adds the folder versions that the members' exported files list, so that no host rejects the
-   * rebuilt folder as outdated.
+   * Adds the versions of the cluster folder that the members' hosts know, from each member's {@code
+   * generation} file. {@code holdfast cluster rebuild} needs this, because a host rejects a folder
+   * as outdated if the folder does not list the host's version.
    */
   void includeHosts(List<MemberFolder> members) throws IOException {
     for (MemberFolder member : members) {

@@ -62,19 +62,22 @@ final class FolderKeys {
   }
 
   /**
-   * Returns the ID of the first encryption key if the cluster does not use it yet, as after {@code
-   * cluster rotate-key}.
+   * Returns the ID of the first encryption key in the key files if that key is new, as after {@code
+   * holdfast cluster rotate-key}; empty otherwise. A key is new if its ID is not in {@code used},
+   * the IDs of the keys that the cluster already uses.
    */
   private Optional<String> pending(Set<String> used) {
     return ids().stream().findFirst().filter(first -> !used.contains(first));
   }
 
   /**
-   * Checks that the folder has all encryption keys in {@code used}, and writes all keys to every
-   * key file. The key {@code current} is moved to the top, unless the first key is a new one that
-   * the cluster does not use yet, as after {@code cluster rotate-key}.
+   * Checks that the cluster folder has all the encryption keys that are needed, and writes all its
+   * keys to every key file.
    *
    * @param user what needs the keys, such as "the cluster", for the error message
+   * @param used the IDs of the keys that are needed
+   * @param current the ID of the key to put first in the files. It is not moved if the first key is
+   *     a new one that is not in use yet, as after {@code holdfast cluster rotate-key}
    */
   void require(String user, Set<String> used, String current) throws IOException {
     Set<String> missing = new TreeSet<>(used);

@@ -67,9 +67,10 @@ final class FolderRebuild {
   }
 
   /**
-   * Returns whether the cluster folder has the CAs that the members use, with their private keys. A
-   * CA rotation puts the newest CA first in each member's trust file. The folder's peer CA thus
-   * counts only if no other generated CA precedes it there, so that an old CA is never reinstated.
+   * Returns whether the cluster folder (from {@code holdfast init}) has the CAs that the members
+   * use now, with their private keys. The folder's peer CA counts only if it is the first
+   * Holdfast-generated CA in each member's {@code peer-trusted-ca-file}. A CA rotation puts the
+   * newest CA first there, so this keeps an outdated folder from reinstating an old CA.
    */
   private boolean hasCurrentCas() {
     for (Side side : Side.values()) {
@@ -157,8 +158,9 @@ final class FolderRebuild {
   }
 
   /**
-   * If the cluster folder has no root password, stages a copy of a member's {@code
-   * initial-root-password-file}, and returns true. The password may have been changed since.
+   * Falls back to the initial root password if the cluster folder has no file with root's password,
+   * by staging a copy of a member's {@code initial-root-password-file}. This is a guess, because
+   * the password may have been changed since. Returns whether it staged the copy.
    */
   boolean guessPassword() throws IOException {
     Optional<Path> initial =
@@ -174,8 +176,9 @@ final class FolderRebuild {
   }
 
   /**
-   * Fails if a running member's files were not exported into the cluster folder. Its host may have
-   * settings, encryption keys or a newer folder version that no other host has.
+   * Fails if a member is running, but the operator has not copied its files from its host into the
+   * directory that is being rebuilt (with {@code install-member --export}). That host may have
+   * settings, encryption keys or a newer version of the directory that no other host has.
    */
   void requireAllRunningMembers() {
     for (MemberFolder member : folder.members()) {

@@ -135,9 +135,10 @@ final class FolderRestore {
   }
 
   /**
-   * Returns whether a restore is prepared and can be cancelled. Usually the members' folders then
-   * have a restore setting. To cancel a restore to new hosts, however, the operator first moves the
-   * old members' folders back, which have none. {@link #LAST_RESTORE} identifies that case.
+   * Returns whether a restore from a backup has been prepared, so that there is one to cancel.
+   * Usually a member's configuration then names the backup file. That is not so when a restore to
+   * new hosts is cancelled, because the operator first moves the old members' folders back. The
+   * file {@link #LAST_RESTORE} identifies that case.
    */
   private boolean isPrepared() throws IOException {
     return hasRestoreFile() || (lastRestore().containsKey("members") && hasEarlierToken());

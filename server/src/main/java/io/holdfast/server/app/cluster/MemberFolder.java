@@ -23,7 +23,10 @@ import java.util.stream.Stream;
 final class MemberFolder {
   static final String CONFIGURATION = "holdfast.yaml";
 
-  /** Where {@code install-member} puts the folder. */
+  /**
+   * The directory on a member's host into which the {@code install-member} script copies the
+   * member's folder.
+   */
   private static final Path INSTALLED = Path.of("/var/lib/holdfast");
 
   private static final Pattern OWN_FILE =
@@ -103,7 +106,11 @@ final class MemberFolder {
     return name.equals(planned.name()) && clientUrl().equals(planned.clientUrl());
   }
 
-  /** Returns the file that a setting names, relative to the cluster folder, if it is kept there. */
+  /**
+   * Returns where the file that a setting such as {@code cert-file} names is kept in the cluster
+   * folder, as a relative path that starts with this member's name. The result is empty if the
+   * setting is missing, or points outside the member's own directory.
+   */
   Optional<Path> file(String flag) {
     Path path = Path.of(setting(flag)).normalize();
     return Stream.of(directory, INSTALLED)

@@ -217,8 +217,9 @@ final class RunningCluster {
           name + " is running",
           "Stop it first. To move a healthy member, add its successor and then remove it.");
     }
-    // If the command is repeated before a successor at the same address has started, that successor
-    // is removed and added again, which is harmless.
+    // If holdfast cluster replace is run again before the new member has started, and the new
+    // member has the old one's address, this removes the new member and adds it again. That is
+    // harmless.
     remove(name);
     add(planned, old.orElse(folder.members().get(0)));
   }

@@ -49,8 +49,8 @@ public final class BackupChecks {
       return ProcessHandle.of(RunningProcess.of(DataFiles.of(options)).pid())
           .flatMap(process -> process.info().startInstant());
     } catch (IOException invisible) {
-      // The member runs in another container or as another user. Assume that it has run long enough
-      // to make a backup.
+      // The member's process is not visible, as when it runs in another container or as another
+      // user, so its start time is unknown. Assume that it has run long enough to make a backup.
       return Optional.of(Instant.EPOCH);
     }
   }

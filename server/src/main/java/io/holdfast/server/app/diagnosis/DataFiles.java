@@ -11,7 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The locations of a member's files. */
+/**
+ * The locations of a member's files.
+ *
+ * @param member the directory {@code member} inside the data directory
+ * @param log the directory of the write-ahead log (WAL)
+ */
 public record DataFiles(Path member, Path log) {
   public static DataFiles of(ServerOptions options) {
     return of(options.dataDir(), options.walDir());

@@ -62,8 +62,9 @@ public record RunningProcess(long pid) {
             .matcher(Files.readString(PROCESSES.resolve("locks")));
     while (holders.find()) {
       RunningProcess holder = new RunningProcess(Long.parseLong(holders.group(1)));
-      // Check that the process has the lock file open: a file on another disk may have the same
-      // inode, and a thread dump must not signal an unrelated process.
+      // /proc/locks was searched by inode number, which a file on another disk may share. Check
+      // that this process really has the member's lock file open, because taking a thread dump
+      // signals the process and must not hit an unrelated one.
       if (holder.hasOpen(lock)) {
         return holder;
       }

@@ -114,7 +114,12 @@ final class EtcdValues {
     return above && CAPPED.contains(flag.name()) ? Long.toString(range.max()) : number.toString();
   }
 
-  /** Normalizes a duration. Go also accepts a sign, and the Greek letter mu for the micro sign. */
+  /**
+   * Returns the effective value of a duration flag, in a notation that Holdfast parses. etcd also
+   * accepts a leading sign, and microseconds written with the Greek letter mu. For some flags, a
+   * value that is too small is replaced by a minimum or by the default. An unparsable value is
+   * returned unchanged.
+   */
   private static String duration(Flag flag, String value) {
     boolean negative = value.startsWith("-");
     String unsigned =

@@ -67,6 +67,8 @@ public record Chain(
   /**
    * Reads the base snapshot and all files of log entries, and returns whether their checksums
    * match. Needs no encryption key.
+   *
+   * @param between called after each file, so that the caller can do urgent work or abort
    */
   boolean isIntact(Interlude between) throws IOException {
     Hasher digest = Hashing.sha256().newHasher();
@@ -122,7 +124,10 @@ public record Chain(
     return Optional.empty();
   }
 
-  /** Returns the entry at an index; empty when the chain does not have it. */
+  /**
+   * Returns the archived log entry with this Raft index; empty if it is not among the entries that
+   * were archived after this base snapshot.
+   */
   Optional<ArchivedEntry> entry(long index) throws IOException {
     for (int place = 1; place < pieces.size() && index > start().index(); place++) {
       if (pieces.get(place).end().index() >= index) {

@@ -40,17 +40,22 @@ public record ChainReplay(Disk disk, Path scratch, KeyRing keys, Interlude betwe
   private static final long VALUE_CACHE_BYTES = 1 << 20;
   private static final int ENTRIES_PER_COMMIT = 1_000;
 
-  /** Computes a result from the restored state, before that is deleted. */
+  /**
+   * A callback that computes a result from the state that was restored from the WAL archive. The
+   * state is in a temporary store, which is deleted when the callback returns.
+   */
   @FunctionalInterface
   public interface Use<T> {
     T of(Applier state, BackupAbout base) throws IOException;
   }
 
   /**
-   * Restores the state at an index, and returns what {@code use} computes from it.
+   * Restores the store's state at a Raft log index into a temporary store, and returns what the
+   * callback {@code use} computes from that state.
    *
-   * @throws IOException if something is missing or corrupt, or an entry has a different effect than
-   *     it originally had
+   * @param chain the archived base snapshot and the log entries to replay on it
+   * @throws IOException if an archive file is missing or corrupt, or an entry has a different
+   *     effect than it originally had
    */
   public <T> T run(Chain chain, long index, Use<T> use) throws IOException {
     clear();

@@ -22,9 +22,12 @@ public final class ChainRetention {
 
   /**
    * Deletes a cluster's chains (base snapshots with their log entries) that ended before {@code
-   * keptFrom}, whichever member wrote them. The last complete one that began before that time is
-   * kept, because it is needed to restore that time, even if the cluster was down then.
+   * keptFrom}, whichever member wrote them. The last complete chain that began before that time is
+   * kept, because it is needed to restore the state at that time, even if the cluster was down
+   * then.
    *
+   * @param keptFrom the start of the retention period
+   * @param between called after each deleted file, so that the caller can do urgent work or abort
    * @return the chains that were deleted
    */
   public static List<ChainName> apply(
@@ -113,9 +116,10 @@ public final class ChainRetention {
   }
 
   /**
-   * Returns the candidates that the newest intact chain (a base snapshot with its log entries)
-   * makes redundant: they began before it, and do not end after it. "Newest" goes by the start
-   * time, which never changes. Members that clean up concurrently therefore all keep that chain.
+   * Returns those {@code candidates} for deletion that the cluster's newest intact chain makes
+   * redundant, because they began before that chain and do not end after it. (A chain is a base
+   * snapshot with its log entries.) The newest chain is chosen by its start time, which never
+   * changes, so members that clean up concurrently all keep the same chain.
    */
   private static List<ChainName> superseded(
       ArchiveStore store, String cluster, List<ChainName> candidates, Interlude between)
@@ -165,6 +169,8 @@ public final class ChainRetention {
    * Deletes a base snapshot and its log entries from the archive. The file that marks the snapshot
    * as complete is deleted first, so that an interrupted deletion leaves nothing that looks
    * restorable.
+   *
+   * @param between called after each deleted file, so that the caller can do urgent work or abort
    */
   public static void delete(ArchiveStore store, ChainName name, Interlude between)
       throws IOException {

@@ -18,8 +18,9 @@ record FolderStore(Disk disk, Path root) implements ArchiveStore {
     try {
       write(folder, name, content);
     } catch (IOException e) {
-      // Convert every failure: a full disk can also fail the creation of a directory, and NFS
-      // reports it only at the sync.
+      // Turn a "disk full" error from any step into a NoSpaceException; other errors stay as they
+      // are. Creating a directory can hit a full disk too, and NFS reports a full disk only at the
+      // sync.
       throw NoSpaceException.of(e);
     }
   }

@@ -34,7 +34,8 @@ enum Lineage {
       Optional<ArchivedEntry> second = other.entry(index);
       return first.isPresent() && second.isPresent() ? of(first.get(), second.get()) : UNKNOWN;
     } catch (IOException unreadable) {
-      // A corrupt file proves nothing here. A restore that needs it reports the corruption.
+      // An unreadable archive file does not show whether the two Raft logs are the same. The error
+      // can be ignored here, because a restore that needs the file reports it.
       return UNKNOWN;
     }
   }
@@ -65,8 +66,9 @@ enum Lineage {
   }
 
   /**
-   * Returns whether two pairs of Raft index and revision can come from the same Raft log, given
-   * that each log entry creates at most one revision.
+   * Returns whether two positions, each a Raft index with the store's revision at that index, can
+   * come from the same Raft log. Each log entry creates at most one revision, so between the
+   * positions the revision must not fall, nor grow by more than the index does.
    */
   private static boolean agree(Position one, Position other) {
     long entries = other.index() - one.index();

@@ -40,7 +40,13 @@ public final class PendingEntries {
     this.bytesMax = bytesMax;
   }
 
-  /** Queues an entry that was applied at a wall-clock time. */
+  /**
+   * Queues an applied Raft log entry for the WAL archive. If the queue has grown too large, the
+   * entry is dropped, as are all later ones.
+   *
+   * @param revision the store's revision after the entry
+   * @param millis when the entry was applied, in epoch milliseconds
+   */
   public synchronized void add(Entry entry, long revision, long millis) {
     if (bytes > bytesMax) {
       end("more than " + bytesMax + " bytes of entries were waiting to be archived");

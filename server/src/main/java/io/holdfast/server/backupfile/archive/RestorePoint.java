@@ -59,9 +59,11 @@ public record RestorePoint(Position position, List<Chain> chains) {
     if (makers.stream().anyMatch(maker -> !isSame(maker.entry(), makers.get(0).entry()))) {
       throw ambiguous(leading);
     }
-    // An unreadable chain (a base snapshot with its log entries) may come from another Raft log, as
-    // after a restore, where the same revision number means different data. So if any chain was
-    // unreadable, go on only if a readable one overlaps in time with the others.
+    // makers has the archived entries that created the revision, and failures has the chains (base
+    // snapshots with their log entries) that could not be read. An unreadable chain may come from
+    // another Raft log, as after a restore, where the same revision number means different data. So
+    // after a failure, use the entry only if a chain that has it overlaps in time with all chains
+    // that may have it.
     if (!makers.isEmpty()
         && (failures.isEmpty()
             || leading.stream().anyMatch(chain -> ranBeside(chain, covering, revision)))) {
@@ -111,11 +113,14 @@ public record RestorePoint(Position position, List<Chain> chains) {
   }
 
   /**
-   * Returns whether the chains {@code rival} and {@code later} may be parts of one Raft log, with a
-   * gap in the archive between them. A chain is a base snapshot with its log entries. The revision
-   * to restore was found in a third chain, {@code found}, which comes from a different Raft log
-   * than {@code rival}. If this returns true, the gap may hide another revision with the same
-   * number.
+   * Returns whether the chain {@code later} may continue the Raft log of the chain {@code rival}
+   * after a gap in the WAL archive. (A chain is a base snapshot with its log entries.) The revision
+   * to restore would then be ambiguous, because that gap may hide a different revision with the
+   * same number.
+   *
+   * @param rival a chain that ends before the revision to restore
+   * @param later a chain that starts at or after that revision
+   * @param found the chain that has the revision; it is from another Raft log than {@code rival}
    */
   private static boolean mayContinue(Chain rival, Chain later, Chain found) {
     return Lineage.positionsAgree(rival, later)
@@ -125,13 +130,15 @@ public record RestorePoint(Position position, List<Chain> chains) {
   }
 
   /**
-   * Returns whether the cluster that archived {@code rival} may have created {@code revision} by a
-   * write of its own. The alternative is that it was restored from a backup that already had the
-   * revision.
+   * Returns whether the cluster that archived the chain {@code rival} may have created a revision
+   * by a write of its own, instead of getting it from the backup that it was restored from. (A
+   * chain is a base snapshot with its log entries.)
    *
    * <p>Each new revision takes one Raft log entry, and a restored cluster starts a new log. A base
    * snapshot at revision 1000 and Raft index 50 therefore proves that its cluster did not write
-   * revision 900. {@code above} has the base snapshots at or after the revision.
+   * revision 900.
+   *
+   * @param above the chains whose base snapshot is at or after the revision
    */
   private static boolean mayHavePassed(Chain rival, long revision, List<Chain> above) {
     return above.stream()
@@ -186,8 +193,9 @@ public record RestorePoint(Position position, List<Chain> chains) {
       throw new IOException("the archive is empty");
     }
     requireOneCluster(all);
-    // Timestamps are used only to choose between different Raft logs, as after a restore. Within
-    // one Raft log, the entry with the highest index is the latest.
+    // The archive may have chains (base snapshots with their log entries) from several Raft logs,
+    // as after a restore. Use timestamps only to choose the most recent Raft log. Within that log,
+    // the latest entry is the one with the highest index.
     Chain newest = newestFirst(all, chain -> true).get(0);
     List<Chain> open = new ArrayList<>();
     List<Chain> abandoned = new ArrayList<>();
@@ -219,9 +227,10 @@ public record RestorePoint(Position position, List<Chain> chains) {
   }
 
   /**
-   * Returns {@code first} plus the chains in {@code open} that belong to the same Raft log, and
-   * removes those from {@code open}. Two chains count as one log if they share an entry, or if they
-   * overlap in time and nothing shows that they differ. The relation is applied transitively.
+   * Returns the chains (base snapshots with their log entries) in {@code first}, plus those in
+   * {@code open} that come from the same Raft log. The latter are removed from {@code open}. Two
+   * chains count as the same log if they share an entry, or if they overlap in time and nothing
+   * shows that they differ. Chains that are linked through other chains count too.
    */
   private static List<Chain> takeLinked(List<Chain> first, List<Chain> open) {
     List<Chain> linked = new ArrayList<>(first);
@@ -256,8 +265,9 @@ public record RestorePoint(Position position, List<Chain> chains) {
   }
 
   /**
-   * Returns whether {@code chain} (a base snapshot with its log entries) overlaps in time with each
-   * of {@code others} that starts before the revision.
+   * Returns whether a chain (a base snapshot with its log entries) was being archived at the same
+   * time as each of {@code others}, which suggests that they come from the same Raft log. Chains
+   * whose base snapshot is at or after {@code revision} are ignored.
    */
   private static boolean ranBeside(Chain chain, List<Chain> others, long revision) {
     return others.stream()
