@@ -20,7 +20,10 @@ final class AddedProfiles {
   private static final String INCLUDE = "spring.profiles.include";
   private static final String GROUP = "spring.profiles.group.";
 
-  /** Orders by layer, highest precedence first, and the elements of a list by index. */
+  /**
+   * Orders property values by their layer, highest precedence first. Within a layer, shorter names
+   * come first, so that the list element {@code [2]} precedes {@code [10]}.
+   */
   private static final Comparator<StoredClaim> IN_ORDER =
       Comparator.<StoredClaim>comparingInt(claim -> claim.rank().layer())
           .thenComparingInt(claim -> claim.name().length())
@@ -32,8 +35,12 @@ final class AddedProfiles {
   private AddedProfiles() {}
 
   /**
-   * Returns the request's selection with the profiles that {@code spring.profiles.include} and
-   * {@code spring.profiles.group} add; an equal one if they add none.
+   * Returns the requested applications and profiles, plus the profiles that their properties
+   * {@code spring.profiles.include} and {@code spring.profiles.group} activate. If those activate
+   * none, the result equals {@code selection}.
+   *
+   * @param resolved the properties of the layers in {@code selection}
+   * @param expansion replaces the {@code ${...}} references in a value
    */
   static Selection addTo(
       Selection selection, ResolvedLayers resolved, Function<String, Optional<String>> expansion) {

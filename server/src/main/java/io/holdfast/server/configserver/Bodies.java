@@ -31,8 +31,8 @@ final class Bodies {
   private static final long PROPERTY_BYTES = 200;
 
   /**
-   * The memory per character of a response, which is held in both a growing buffer and the finished
-   * string.
+   * The bytes of memory to reserve for each character of a response body. It allows for the text
+   * being held both in a growing buffer and in the finished string.
    */
   private static final long CHAR_BYTES = 6;
 
@@ -127,9 +127,10 @@ final class Bodies {
   }
 
   /**
-   * Returns all properties as one file.
+   * Returns the text of a configuration file in the given syntax that has all the properties.
    *
-   * @param expansion expands references, and returns empty for a circular one
+   * @param expansion replaces the {@code ${...}} references in a value; returns empty if they are
+   *     circular
    */
   static String file(
       Syntax syntax, List<Property> properties, Function<String, Optional<String>> expansion) {

@@ -156,8 +156,9 @@ public class ConfigServerResource {
   private Problem denied(String prefix) {
     Layer layer = Layer.of(prefix).orElseThrow();
     String profile = layer.profile().map(name -> " --profile " + name).orElse("");
-    // If the request names several applications, also suggest "holdfast application use". It
-    // records the other names as shared layers, so that the store knows of the dependency.
+    // Tell the user how to get access. If the request names several applications, also suggest
+    // "holdfast application use". That command records the other applications as shared layers of
+    // one of them, so that the store knows of the dependency.
     String remedy =
         asked.names().size() > 1 && !layer.isShared()
             ? "run holdfast role grant-application ROLE APPLICATION --as viewer%s, and then list the other names with holdfast application use APPLICATION NAMES"

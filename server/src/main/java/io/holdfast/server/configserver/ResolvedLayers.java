@@ -94,8 +94,9 @@ final class ResolvedLayers {
   }
 
   /**
-   * Returns the resolved properties, for expanding {@code ${...}} references. Their keys are those
-   * of a placeholder application, not the stored keys.
+   * Returns the resolved properties, for expanding {@code ${...}} references. Their keys are not
+   * the stored keys: to resolve several applications together, this class renames all their layers
+   * to layers of one made-up application.
    */
   EffectiveConfig config() {
     return config;

@@ -72,8 +72,9 @@ record Selection(
   }
 
   /**
-   * Rejects an unknown label with status 400. After a 404, Spring's client would try its next
-   * label, and start with other values.
+   * Rejects a label (Config Server's Git branch) other than {@code main} or {@code master} with
+   * status 400. It must not be 404: Spring's client would then try its next label, and the
+   * application would start with other values.
    */
   private static void checkLabel(String label) {
     if (!Stream.of(label.split(",", -1)).map(String::strip).allMatch(LABELS::contains)) {

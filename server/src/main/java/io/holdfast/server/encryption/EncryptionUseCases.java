@@ -49,7 +49,7 @@ public final class EncryptionUseCases {
     this.workers = context.replica().workers();
   }
 
-  /** Returns the rules in effect. Requires root. */
+  /** Returns the current rules for encryption at rest. Requires root. */
   public CompletionStage<Response<EncryptionRules>> status(Caller caller) {
     return reads.read(
         true,
@@ -97,9 +97,11 @@ public final class EncryptionUseCases {
   }
 
   /**
-   * Rewrites the stored schemas of all versions of an application, so that the current encryption
-   * rules apply to them. Their write order decides which schema is in effect, so a single log entry
-   * rewrites them all in that order. Requires root.
+   * Writes all stored versions of an application's schema again, so that the current encryption
+   * rules apply to them. The order in which they were written decides which one is in effect, so a
+   * single Raft log entry rewrites them all in that order. Requires root.
+   *
+   * @param target the application's key prefix, such as {@code config/shop/}
    */
   CompletionStage<Response<Void>> rewriteSchemas(Caller caller, String target) {
     Key versions = Key.of(new SchemaKey(target, SchemaKey.Kind.APPLICATION, "").key());

@@ -159,7 +159,8 @@ final class EventParts {
       } else if (count > 0 && (fragments || insideRevision || isOversizedBulk(total))) {
         found = Optional.of(here(true, false));
       } else if (total > Math.min(Integer.MAX_VALUE, budget.largestBytes()) / 2) {
-        // A response may use only half of the memory budget, because it is copied when it is sent.
+        // This revision's events cannot be split, and are too large for one watch response. A
+        // response may use only half of the memory budget, because it is copied when it is sent.
         budget.countRefusal();
         throw EtcdError.REVISION_TOO_LARGE.asException();
       }

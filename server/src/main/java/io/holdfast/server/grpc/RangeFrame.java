@@ -64,8 +64,9 @@ final class RangeFrame implements MemoryGate.Sized {
   }
 
   /**
-   * Returns the encoded size of a number or length with its tag. Protobuf omits a field that is
-   * zero or empty.
+   * Returns the bytes that a protobuf field's one-byte tag and a varint take. The varint is the
+   * field's value, or the length of its content. Returns 0 for 0, because protobuf omits a field
+   * that is zero or empty.
    */
   private static int sizeOf(long number) {
     return number == 0 ? 0 : 1 + computeUInt64SizeNoTag(number);

@@ -48,7 +48,10 @@ final class WatchResponses {
     return fragmented.contains(watchId);
   }
 
-  /** Returns the maximum size of the events in one fragment. */
+  /**
+   * Returns how many bytes of events fit into one watch response, when the events of a revision are
+   * split over several responses (fragments).
+   */
   int fragmentBytesMax(long watchId, long revision) {
     return service.responseBytesMax() - head(watchId, revision, true).length;
   }

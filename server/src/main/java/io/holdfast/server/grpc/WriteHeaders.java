@@ -50,7 +50,10 @@ public final class WriteHeaders implements ServerInterceptor {
   private static final Context.Key<String> MESSAGE = Context.keyWithDefault("holdfast-message", "");
   private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
 
-  /** Returns the service with this interceptor. */
+  /**
+   * Wraps a gRPC service in this interceptor, so that its calls can use Holdfast's write headers,
+   * such as the one with the message for the history.
+   */
   public static BindableService around(BindableService service) {
     return () -> ServerInterceptors.intercept(service, new WriteHeaders());
   }
@@ -114,7 +117,12 @@ public final class WriteHeaders implements ServerInterceptor {
     return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Passes the notes of a gRPC response on as an HTTP header. */
+  /**
+   * Copies the {@code Holdfast-Note} header, which has warnings for the client, from a gRPC
+   * response to an HTTP response.
+   *
+   * @param http sets an HTTP response header, given its name and value
+   */
   public static void forward(Metadata headers, BiConsumer<String, String> http) {
     if (headers.containsKey(HEADER)) {
       http.accept(NAME, headers.get(HEADER));

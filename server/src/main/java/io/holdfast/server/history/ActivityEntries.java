@@ -27,8 +27,9 @@ record ActivityEntries(
   private static final int CHANGES_MAX = 20;
 
   /**
-   * Returns the entries for this revision. A rollout and the change that it published form one
-   * entry.
+   * Returns the activity list's entries for this application and revision: one for each given
+   * rollout, and one for the change of keys, if any. A change that one of the rollouts published
+   * gets no entry of its own.
    */
   List<ActivityEntry> with(List<RolloutActivity.Entry> rollouts) {
     return Stream.concat(

@@ -79,8 +79,9 @@ record ActivityGaps(HistoryReader reader, long sinceMillis) {
   }
 
   /**
-   * Returns a revision that is known to have been written before the requested period, or 0. Checks
-   * only the newest history entry of each layer.
+   * Returns a revision that is known to have been written before {@code sinceMillis}, where the
+   * listed activity begins. Returns 0 if it finds none. It looks only at the newest history entry
+   * of each layer.
    */
   private long latestOlderRevision(List<ReadableLayer> layers) {
     return layers.stream()
@@ -104,9 +105,9 @@ record ActivityGaps(HistoryReader reader, long sinceMillis) {
   }
 
   /**
-   * Whether a layer was written at or before the revision where its history begins (its floor), so
-   * that the history lacks changes. Having a floor does not prove that: a new layer starts with a
-   * floor too, although it has lost no entry.
+   * Whether a layer has had changes that its history lacks. The history begins after some revision,
+   * called the floor. That alone proves no loss, because a new layer starts with a floor too. So
+   * this checks whether entries were evicted, or a key was created at or before the floor.
    */
   private boolean hadChanges(Floor floor) {
     return floor.layer.overview().evicted()

@@ -23,8 +23,9 @@ import java.util.Set;
  */
 final class ActivityPage {
   /**
-   * How many more changes a second search looks for if the page is not full after the first. That
-   * happens because the search also finds writes that change no value, which are not listed.
+   * How many more changes to search for if a first search has not filled the page of the activity
+   * list. A page can stay short because the search also finds writes that change no value, and
+   * those are not listed.
    */
   private static final int SECOND_SEARCH = 200;
 

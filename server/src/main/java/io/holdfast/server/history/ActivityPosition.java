@@ -22,9 +22,12 @@ record ActivityPosition(long revision, String target) implements Comparable<Acti
           .thenComparing(ActivityPosition::target);
 
   /**
-   * Where a page of the activity list starts. The token fixes the period, because a relative time
-   * such as {@code 2h} would move from page to page. It names only an entry that the caller may
-   * read, so it reveals nothing about other teams.
+   * The pagination token of the activity list. It names only an entry that the caller may read, so
+   * it reveals nothing about other teams.
+   *
+   * @param period the requested time span as absolute times, because a relative time such as
+   *     {@code 2h} would move from page to page
+   * @param after the entry after which the next page starts
    */
   record PageToken(Period period, ActivityPosition after) {
     private static final int PARTS = 4;

@@ -130,8 +130,8 @@ final class ApplicationPurge {
               EarlierVersions versions = new EarlierVersions(member.store(), purgedAt);
               for (String layers : List.of(scope.keys().target(), scope.keys().profilesPrefix())) {
                 versions.include(KeyRange.prefix(layers));
-                // Skip the schema keys that have no value: they only show that an instance is
-                // running.
+                // Include the application's schemas too. Skip the schema keys with an empty value,
+                // which only show that an instance is running.
                 versions.include(
                     KeyRange.prefix(SchemaKey.PREFIX + layers), pair -> pair.value().length > 0);
               }

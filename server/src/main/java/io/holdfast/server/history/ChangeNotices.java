@@ -71,8 +71,9 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
             }
           };
       table().forEachEntry(layer, offer);
-      // The entries up to the revision "floor" were evicted or purged from the undo log. Pass on
-      // one placeholder entry for that revision, so that a single notification covers them all.
+      // The undo log has lost this layer's entries up to the revision "floor", by eviction or a
+      // purge. Offer one placeholder entry at that revision, so that a single webhook notification
+      // stands for all the lost changes.
       long floor = table().floor(layer);
       offer.accept(
           new UndoEntry(
@@ -85,8 +86,11 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
   }
 
   /**
-   * Whether a change of a shared layer affects the application {@code told}. It does not if the
-   * application overrides the changed properties. Returns true if the data is too large to compare.
+   * Whether the change that a revision made to a shared layer affects an application. It does not
+   * if the application overrides the changed properties. Returns true if the data is too large to
+   * compare.
+   *
+   * @param told the application whose webhooks would be notified
    */
   private boolean reaches(PinnedView view, String layer, long revision, ApplicationKeys told) {
     if (context

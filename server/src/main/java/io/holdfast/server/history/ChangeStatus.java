@@ -29,7 +29,13 @@ enum ChangeStatus {
     this.note = note;
   }
 
-  /** Compares the keys that a write has changed in some layers: before it, after it, and now. */
+  /**
+   * Determines whether the changes of a write are still in effect, were undone, or were
+   * overwritten. It compares the changed keys before the write, after it, and now.
+   *
+   * @param layers the prefixes of the layers whose history is being read
+   * @param keys the keys that the write changed
+   */
   static ChangeStatus of(
       UndoEntry write,
       Set<String> layers,

@@ -36,8 +36,12 @@ record DeclarationChanges(UndoEntry entry, List<Change> changes) {
   }
 
   /**
-   * Returns the secret or ordinary declarations that an undo log entry changed, or empty if it
-   * changed only other keys of the schema folder.
+   * Returns the declarations, such as "card.pin is secret", that one write has added or removed.
+   * Returns empty if the write changed only other schema keys.
+   *
+   * @param layer the key prefix of the application's schemas, under which the declarations are
+   *     stored
+   * @param entry the undo log entry of the write
    */
   static Optional<DeclarationChanges> of(
       UndoTable table, PinnedView store, Key layer, UndoEntry entry) {

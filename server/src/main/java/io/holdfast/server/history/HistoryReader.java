@@ -155,16 +155,19 @@ final class HistoryReader {
   }
 
   /**
-   * Returns the changes of an application's list of shared layers since the start of its history,
-   * by revision.
+   * Returns the changes to an application's list of shared layers, by revision. Changes from before
+   * the start of the application's available history are left out.
+   *
+   * @param all every stored change to that list
    */
   NavigableMap<Long, ListChange> listChanges(ListHistory all) {
     return all.changes().tailMap(floor(all.present().target()), false);
   }
 
   /**
-   * Returns the changes of an application's list of shared layers as undo log entries, without
-   * caching them for the request.
+   * Returns each change to an application's list of shared layers as an undo log entry, which has
+   * the change's revision, author, time and message. The list's changes are not cached in this
+   * reader.
    */
   List<UndoEntry> listWritesOf(ApplicationKeys application) {
     return listChanges(directory.listsOf(application)).entrySet().stream()
@@ -292,8 +295,8 @@ final class HistoryReader {
   }
 
   /**
-   * Returns the revision up to which the layer's history is hidden from the caller because the
-   * layer's tenant has changed since, or 0.
+   * Returns the revision up to which a layer's history is hidden from the caller, or 0 if none of
+   * it is. History is hidden when the layer has since passed to another tenant.
    */
   long hiddenUntil(String layer) {
     return hidden.computeIfAbsent(layer, first -> table.hiddenUntil(Key.of(layer), auth, caller));
@@ -394,8 +397,9 @@ final class HistoryReader {
   }
 
   /**
-   * Returns the property changes of the one application that {@code plan} is about. If no property
-   * changes, the result has an empty list of profiles.
+   * Returns the property changes of one application, taken from a change plan that covers only that
+   * application. If no property changes, the result names the application of {@code scope} and has
+   * an empty list of profiles.
    */
   static Plan.Application applicationOf(Scope scope, Plan plan) {
     return plan.applications().stream()

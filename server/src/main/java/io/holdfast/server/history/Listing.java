@@ -64,8 +64,11 @@ final class Listing {
   }
 
   /**
-   * Creates a listing that masks the properties in {@code secrets}, and adds those that it finds to
-   * that set. Several listings of one application can share the set.
+   * Creates a listing of the history of an application or profile.
+   *
+   * @param reveal whether to show the values of secret properties instead of masking them
+   * @param secrets the names of the properties known to be secret. The listing adds those that it
+   *     finds, so several listings of one application can share the set.
    */
   Listing(HistoryReader reader, Scope scope, boolean reveal, Set<String> secrets) {
     this.secrets = secrets;
@@ -207,7 +210,11 @@ final class Listing {
     }
   }
 
-  /** Returns the undo log entries by revision, newest first, and then by layer. */
+  /**
+   * Returns the undo log entries of the listed layers, grouped by revision, newest first. Each
+   * inner map goes from a layer's prefix to its entry. It is empty for a revision that only changed
+   * which shared layers the application uses.
+   */
   private SortedMap<Long, Map<String, UndoEntry>> byRevision() {
     SortedMap<Long, Map<String, UndoEntry>> changes = new TreeMap<>(Comparator.reverseOrder());
     for (String layer : layers) {
@@ -283,8 +290,9 @@ final class Listing {
   }
 
   /**
-   * Returns the properties that a revision changed. Layers whose history does not reach back to the
-   * revision are ignored, and so are the profiles that they belong to.
+   * Returns the properties that a revision changed, given the keys before and after it. A layer is
+   * ignored if its history does not reach back to that revision. When all profiles are listed, the
+   * profile of such a layer is left out too.
    */
   private Plan.Application compare(
       long revision, SortedMap<Octets, StoredValue> before, SortedMap<Octets, StoredValue> after) {
@@ -366,7 +374,10 @@ final class Listing {
         .build();
   }
 
-  /** Returns an entry that says only who wrote a layer, when and why. */
+  /**
+   * Returns a history entry for one write to a layer. The entry says who wrote, when and why, but
+   * lists no changed properties.
+   */
   HistoryEntry withoutProperties(String layer, UndoEntry write) {
     Plan.Application unchanged =
         new Plan.Application(

@@ -58,7 +58,14 @@ final class Restoration {
     this.now = present.values();
   }
 
-  /** Plans a rollback of the application's own layers. */
+  /**
+   * Computes the writes that return an application's own layers to their state at a revision.
+   * Shared layers are not changed.
+   *
+   * @param layerOnly if the scope is one profile: whether to restore only that profile's layer, and
+   *     no key of the base layer
+   * @param reveal whether the response shows the values of secret properties
+   */
   static RollbackResponse.Builder rollBack(
       HistoryReader reader, Scope scope, long revision, boolean layerOnly, boolean reveal) {
     reader.checkReadable(scope.keys().target());
@@ -69,10 +76,11 @@ final class Restoration {
   }
 
   /**
-   * Plans the undo of what one revision did to the layers that the application or profile reads,
-   * including the shared ones.
+   * Computes the writes that undo one revision's changes to the layers that an application or
+   * profile reads, including shared layers.
    *
-   * @param keepLater whether to leave out the keys that have changed again
+   * @param keepLater whether to leave out the keys that a later revision has changed again
+   * @param reveal whether the response shows the values of secret properties
    */
   static RollbackResponse.Builder undo(
       HistoryReader reader, Scope scope, long revision, boolean keepLater, boolean reveal) {
@@ -115,7 +123,8 @@ final class Restoration {
     if (since.isEmpty()) {
       return response(back.steps(), back, earlier, reveal);
     }
-    // Undoing this revision must not undo later ones, so drop the writes to keys that only later
+    // The writes in "back" would reset whole layers to their state before the revision being
+    // undone. That would undo later revisions too, so drop the writes to keys that only later
     // revisions changed.
     NavigableMap<Octets, Optional<StoredValue>> writes = new TreeMap<>(back.changes());
     writes
@@ -236,8 +245,11 @@ final class Restoration {
   }
 
   /**
-   * Returns the current keys, with some layers as they were in the past. Leased keys are neither
-   * created nor removed.
+   * Returns the keys that the store should have after a rollback: the current ones, with some
+   * layers replaced by an earlier state. Keys with a lease are neither created nor removed.
+   *
+   * @param past the earlier keys of those layers
+   * @param restored the prefixes of the layers to replace
    */
   private SortedMap<Octets, StoredValue> restored(KeyVersions past, Collection<String> restored) {
     SortedMap<Octets, StoredValue> target = new TreeMap<>(now);
@@ -258,9 +270,11 @@ final class Restoration {
   }
 
   /**
-   * Restores the profile's layer, and the keys of the base layer that only this profile reads.
+   * Returns the keys that the store should have after rolling back one profile. The profile's layer
+   * gets its earlier state. So do the keys of the base layer that this profile needs for its
+   * earlier properties. Throws if that would also change the properties of another profile.
    *
-   * @param wanted both layers as they were
+   * @param wanted the keys with both the profile's layer and the base layer in their earlier state
    */
   private SortedMap<Octets, StoredValue> forProfile(
       String profile, SortedMap<Octets, StoredValue> wanted) {

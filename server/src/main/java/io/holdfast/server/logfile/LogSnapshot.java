@@ -57,7 +57,7 @@ public final class LogSnapshot implements Closeable {
     return new FilterInputStream(Channels.newInputStream(channel.position(0))) {
       @Override
       public void close() {
-        // Does not close the channel, which the snapshot owns.
+        // Leave the file channel open. The LogSnapshot owns it, and closes it.
       }
     };
   }

@@ -18,7 +18,12 @@ import java.util.Optional;
  */
 record Stages(Replica replica, UseCases useCases, Duties duties, List<OpenIdTokens> issuers) {
 
-  /** The keys that tokens are signed and verified with. */
+  /**
+   * What a member needs to sign and verify authentication tokens.
+   *
+   * @param own signs and verifies the cluster's own JWTs; empty if they are not configured
+   * @param issuers one token verifier for each OIDC issuer
+   */
   record Tokens(Optional<SignedTokens> own, List<OpenIdTokens> issuers) {
     static Tokens open(MemberConfig config, MemberEnvironment environment) {
       return new Tokens(

@@ -53,9 +53,10 @@ final class StopGuard {
     boolean hasRemovedThisMember();
 
     /**
-     * Asks another member whether it is available. It reuses Raft's open connection, because a new
-     * one may fail: uninstalling deletes the pods' DNS names, while the cluster keeps its leader
-     * over the existing connections.
+     * Asks another member whether it is ready, or about to stop. It reuses Raft's open connection
+     * to that member, because opening a new one may fail. When Holdfast is uninstalled from
+     * Kubernetes, the pods' DNS names are deleted while their existing connections still work, so
+     * the cluster keeps its leader.
      */
     CompletionStage<Availability> availabilityOf(long memberId);
   }
@@ -100,7 +101,8 @@ final class StopGuard {
   }
 
   /**
-   * Returns the availability that is reported to the other members. May be called on any thread.
+   * Returns what this member tells the others about itself: whether it is ready, waits to stop, or
+   * is stopping. May be called on any thread.
    */
   Availability availability() {
     return health.get().isReady() ? intent : Availability.UNREADY;
@@ -124,8 +126,9 @@ final class StopGuard {
         obstacle = obstacle(pods, replicas);
       }
       HealthFacts now = health.get();
-      // A member whose pod a scale-down removes keeps waiting even without a leader: if it stopped,
-      // the others might never have a quorum again.
+      // Restart the timeout after which this member stops anyway, as long as the cluster has a
+      // working leader. Also restart it without a leader if a scale-down removes this pod: if its
+      // member stopped now, the others might never have a quorum again.
       if (isSurplus(pods.ordinal(), replicas)
           || (now.hasLeader() && now.loopIdleMillis() < patienceMillis)) {
         ledNanos = environment.clock().nanoTime();

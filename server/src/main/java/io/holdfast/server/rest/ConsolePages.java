@@ -101,7 +101,7 @@ final class ConsolePages {
     if (!List.of(HttpMethod.GET, HttpMethod.HEAD).contains(request.method())) {
       PlainText.methodNotAllowed(request, "GET, HEAD");
     } else if (!path.startsWith(ROOT)) {
-      // The page's relative URLs need the trailing slash.
+      // Redirect /console to /console/, because the page's relative URLs need the trailing slash.
       request.response().setStatusCode(308).putHeader("Location", "console/").end();
     } else {
       String name = path.equals(ROOT) ? "index.html" : path.substring(ROOT.length());

@@ -98,7 +98,10 @@ abstract class JsonBridge extends ClientCall.Listener<Message> {
     }
   }
 
-  /** Sends one request message, and returns whether the method accepts another. */
+  /**
+   * Parses a JSON request message, and sends it on the gRPC call. Returns whether more messages may
+   * follow, which is so only for a client-streaming gRPC method.
+   */
   final boolean sendMessage(String json) {
     call.sendMessage(parse(json));
     if (isClientStreaming()) {

@@ -16,18 +16,21 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A put or a delete of one key.
+ * A put or a delete of one key, in a client's request or in a stored draft.
  *
- * @param before in a draft: the key's value at the time when the draft was created
- * @param after empty for a delete
- * @param modRevision in a request: the revision that the key must still have
+ * @param before in a draft, the key's value when the draft was created
+ * @param after the new value; empty for a delete
+ * @param modRevision in a request, the modification revision that the key must still have
  */
 public record Change(
     Key key, Optional<Value> before, Optional<Value> after, OptionalLong modRevision) {
   public static final int COUNT_MAX = 10_000;
   public static final int BYTES_MAX = 8 << 20;
 
-  /** Checks the changes of a request, and returns those whose keys are valid and distinct. */
+  /**
+   * Validates the changes of a request, and returns them without invalid keys and repeated keys.
+   * Each such key is reported to {@code refusals}, and so is a request that is too large.
+   */
   public static List<Change> checkAll(List<Change> changes, Refusals refusals) {
     Map<Key, Change> valid = new LinkedHashMap<>();
     long bytes = 0;

@@ -85,8 +85,8 @@ public final class ChangeCodec {
   }
 
   /**
-   * Decodes the changes in one value from {@link #encode}. Throws ROLLOUT_STATE if it has another
-   * format or is truncated.
+   * Decodes the changes of a draft from one stored value that {@link #encode} produced. Fails with
+   * the store error ROLLOUT_STATE if the value has another format or is truncated.
    */
   public static List<Change> decode(byte[] part) {
     if (part.length == 0 || part[0] != FORMAT) {

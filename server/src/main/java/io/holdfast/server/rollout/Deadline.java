@@ -65,8 +65,8 @@ public record Deadline(
   }
 
   /**
-   * Returns a copy in another state. A user's request to cancel the deadline is kept only if that
-   * state is PENDING or FAILING.
+   * Returns a copy of this deadline in the state {@code next}, with {@code why} as its detail text.
+   * A user's request to cancel the deadline is kept only if the new state is PENDING or FAILING.
    */
   public Deadline in(State next, String why) {
     return new Deadline(
@@ -86,7 +86,9 @@ public record Deadline(
     return Duration.ofMillis(durationMillis).toString().substring(2).toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the due time for messages. */
+  /**
+   * Formats the time at which the temporary change is undone, such as {@code 2026-05-01T12:00:00Z}.
+   */
   public String describeDue() {
     return Instant.ofEpochMilli(dueMillis).truncatedTo(ChronoUnit.SECONDS).toString();
   }

@@ -5,18 +5,18 @@ import java.util.List;
 /**
  * The metadata of a draft. Its changes are stored separately, and are immutable.
  *
- * @param id random; names the keys that hold the changes
- * @param author empty without authentication
- * @param authorSubject see {@link Identity#subject}
- * @param bytes the size of the keys, and of the values before and after
+ * @param id a random ID, which is part of the keys under which the changes are stored
+ * @param author the user who created the draft; empty without authentication
+ * @param authorSubject the author's OIDC identity; see {@link Identity#subject}
+ * @param bytes the total size of the changed keys, and of their old and new values
  * @param parts the number of keys across which the encoded changes are stored
- * @param reached the application layers that it changes, if its target is a prefix that spans
- *     applications, such as {@code config/}
- * @param users the prefixes of the applications with which a changed layer was shared when the
+ * @param reached for a draft of a prefix that spans applications, such as {@code config/}: the
+ *     application layers under that prefix that it changes
+ * @param users the applications, as key prefixes, with which a changed layer was shared when the
  *     draft's rollout was last started
- * @param approver empty until it is approved
- * @param approverRoles the roles that the rules required of the approver
- * @param deadline {@link Deadline#NONE} for a permanent change
+ * @param approver the user who approved the draft; empty until then
+ * @param approverRoles the roles that the approval rules required of the approver
+ * @param deadline when a temporary change is undone; {@link Deadline#NONE} for a permanent one
  */
 public record Draft(
     String id,
@@ -37,9 +37,9 @@ public record Draft(
     List<String> users) {
 
   /**
-   * The separator in {@code ID-DIGEST}, the longer form of the ID with which a reviewer approves a
-   * draft. It is used once other writes have altered the draft's effect on the properties. The
-   * digest identifies the effect that the reviewer was shown.
+   * The separator in {@code ID-DIGEST}, a longer form of a draft's ID. Other writes can alter which
+   * properties a draft would change, and how. A reviewer then approves the draft with this longer
+   * ID, whose digest identifies the property changes that the reviewer was shown.
    */
   public static final char REVIEW_MARK = '-';
 

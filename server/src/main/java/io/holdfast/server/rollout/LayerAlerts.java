@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The firing alerts that one user has reported for an application or one of its profiles. They are
- * stored as JSON in one key, so renaming a record component changes the stored format.
+ * The firing monitoring alerts that one user has reported for an application or one of its
+ * profiles. They are stored as JSON in one key, so renaming a record component changes the stored
+ * format.
  *
- * @param onlyLayers if not empty, the user may abort only rollouts of these layers, and so the
- *     alerts block only those rollouts
+ * @param layer the prefix of the layer that the alerts are about, such as {@code config/shop/}
+ * @param onlyLayers the layers whose rollouts the user may abort, or empty if the user is not
+ *     restricted. The alerts block only the rollouts that the user may abort.
  */
 public record LayerAlerts(String layer, String user, List<String> onlyLayers, List<Alert> alerts) {
   public static final String PREFIX = RolloutKeys.PREFIX + "alerts/";
@@ -53,7 +55,9 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
     return Key.of(PREFIX + layer + suffixOf(user));
   }
 
-  /** Returns the suffix of the keys with a user's alerts. */
+  /**
+   * Returns how the store keys with one user's alerts end: {@code @} and a digest of the user name.
+   */
   public static String suffixOf(String user) {
     return "@" + Texts.digest(user);
   }
@@ -79,8 +83,8 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
   }
 
   /**
-   * Parses a key's alerts, dropping the expired ones. Returns empty if {@link #value} did not
-   * produce the value.
+   * Parses the alerts stored in a key, and drops those that have expired. Returns empty if the
+   * value is not the JSON that {@link #value} writes, or belongs under another key.
    */
   public static Optional<LayerAlerts> read(KeyValue pair, long nowMillis) {
     try {
@@ -129,8 +133,8 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
   }
 
   /**
-   * Whether these alerts block the start of a rollout. They do if it affects their layer and the
-   * reporting user may abort it.
+   * Whether these alerts prevent a rollout from starting. They do if the rollout affects the
+   * application or profile that they are about, and the user who reported them may abort it.
    */
   public boolean blocks(Rollout rollout) {
     ApplicationKeys owner = Reach.ownerOf(layer);

@@ -22,13 +22,13 @@ public final class Retention {
   }
 
   /**
-   * Returns the ended rollouts to delete to make room for a new record. A new record that only
-   * restarts instances displaces only others of that kind.
+   * Returns the ended rollouts to delete to make room for a new draft or rollout. If the new one
+   * only restarts instances, only other restart-only rollouts are deleted.
    *
-   * @param others the existing records that count against the same limits, the most recently
-   *     changed first
-   * @throws io.holdfast.server.error.StoreException INVALID_ROLLOUT if the author's drafts alone
-   *     leave no room
+   * @param others the existing drafts and rollouts that count against the same limits, the most
+   *     recently changed first
+   * @throws io.holdfast.server.error.StoreException INVALID_ROLLOUT if the author has too many
+   *     drafts, or too large ones, even without counting ended rollouts
    */
   public static List<Summary> expired(Rollout added, List<Summary> others) {
     int records = 1;

@@ -19,14 +19,15 @@ import java.util.stream.Stream;
  * The record of a draft and of its rollout. It is stored as JSON, so renaming a component of this
  * record, or of a nested one, changes the stored format.
  *
- * @param name unique in the store: its {@link #title}, followed by a tilde and its {@link #scope}
- *     if another record had that name
- * @param run the progress through the stages; it has no stages before the rollout starts, or if the
- *     draft was published at once
- * @param updatedMillis when it was stored, by the clock of the member that stored it; only for
- *     display
- * @param reason why it was rolled back, who promoted it early, or why its restarts have stopped
- * @param findings what the selected instances reported; stored when it ends
+ * @param name unique in the store: the name that the author chose ({@link #title}). If another
+ *     record had that name, a tilde and a digest of the changed layers ({@link #scope}) follow.
+ * @param run the progress through the rollout's stages; it has no stages before the rollout starts,
+ *     or if the draft was published at once
+ * @param updatedMillis when this record was stored, by the clock of the member that stored it; only
+ *     for display
+ * @param reason why the rollout was rolled back, who promoted it early, or why it has stopped
+ *     restarting instances
+ * @param findings what the instances that tried the changes reported; stored when the rollout ends
  */
 public record Rollout(
     String name,
@@ -100,8 +101,8 @@ public record Rollout(
   }
 
   /**
-   * Returns a digest of the set of layers that the draft changes. Rollouts with the same digest
-   * belong to the same application and environment.
+   * Returns a digest of the set of layers that the draft changes. It groups the rollouts that
+   * change the same layers, such as all those of {@code config/shop,prod/} alone.
    */
   public String scope() {
     return Texts.digest(String.join("\0", new TreeSet<>(draft.layers())));
@@ -150,8 +151,10 @@ public record Rollout(
   }
 
   /**
-   * Whether the draft changes an application and profile that one of these layers also applies to.
-   * A base layer, such as {@code config/shop/}, applies to every profile of its application.
+   * Whether this draft and one of the given layers affect the same profile of the same application.
+   * A base layer, such as {@code config/shop/}, affects every profile of its application.
+   *
+   * @param layers layer prefixes, such as {@code config/shop,prod/}
    */
   public boolean meets(Collection<String> layers) {
     return reach().meets(layers);
@@ -250,8 +253,11 @@ public record Rollout(
   }
 
   /**
-   * Returns the assignment that selects an instance for this rollout. It asks the instance to apply
-   * the changes, and to report the result of the latest readiness check.
+   * Returns the record that tells an application instance to take part in this rollout. It asks the
+   * instance to apply the draft's changes, and to answer the latest request for a readiness check.
+   *
+   * @param spreadMillis the period over which the instances spread their reports of success, so
+   *     that they do not all write to the store at once
    */
   public Assignment assignment(Instance instance, int spreadMillis) {
     return new Assignment(

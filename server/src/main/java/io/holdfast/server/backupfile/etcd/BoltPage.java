@@ -101,7 +101,13 @@ final class BoltPage {
     page.putLong(id).putShort((short) kind).putShort((short) elements).putInt(more);
   }
 
-  /** Returns an inline page, which is stored in a value, as for a small bucket. */
+  /**
+   * Parses an inline page. bbolt gives a small bucket no page of its own, but embeds the page in
+   * the value that describes the bucket.
+   *
+   * @param from the offset in {@code value} at which the page starts
+   * @param name describes the page in error messages
+   */
   static BoltPage inside(byte[] value, int from, String name) throws IOException {
     ByteBuffer held =
         ByteBuffer.wrap(value, from, value.length - from).slice().order(ByteOrder.LITTLE_ENDIAN);

@@ -37,11 +37,11 @@ public final class EtcdReplay {
   private long index;
 
   /**
-   * Creates a replay.
+   * Prepares to apply the entries of etcd's WAL to data imported from etcd's database file.
    *
-   * @param backend holds the state of the database file
-   * @param store opened on the backend, and used by nothing else
-   * @param leases loaded from the backend's lease bucket
+   * @param backend the storage that holds the imported data
+   * @param store the key-value store on that backend; nothing else may use it
+   * @param leases the leases, loaded from the backend's lease bucket
    */
   public EtcdReplay(Backend backend, MvccStore store, Lessor leases) {
     this.backend = backend;
@@ -158,7 +158,8 @@ public final class EtcdReplay {
         case 100 -> caller = caller(fields.bytes());
         default -> command = EtcdUserRequests.read(kind, fields.bytes());
       }
-      // etcd does not check the caller's permissions when it applies these kinds of request.
+      // etcd does not check the caller's permissions when it applies a compaction (7), a lease
+      // grant (8), an alarm (10) or a lease checkpoint (11).
       everybodyMay |= kind == 7 || kind == 8 || kind == 10 || kind == 11;
     }
     if (everybodyMay) {

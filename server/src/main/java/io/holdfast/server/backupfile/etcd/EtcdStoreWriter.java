@@ -76,7 +76,10 @@ public final class EtcdStoreWriter {
     this.file = file;
   }
 
-  /** The meta page and the length of a database file. */
+  /**
+   * What must be known about an etcd database file before it is written: its length, and the
+   * content of the bbolt meta pages at its start.
+   */
   public static final class Layout {
     private final BoltMeta meta;
 
@@ -130,8 +133,8 @@ public final class EtcdStoreWriter {
           MvccStore.compactRevisionIn(record.key(), record.value())
               .ifPresent(revision -> compacted = revision);
       case MemberDirectory.BUCKET, Backend.UNDO_BUCKET -> {
-        // Skipped: the members belong to this cluster alone, and etcd has no equivalent of the
-        // applications' change history.
+        // Do not export these records. The member list belongs to this cluster alone, and etcd has
+        // no equivalent of the undo log, which holds the applications' change history.
       }
       default ->
           throw new IOException(
@@ -232,8 +235,8 @@ public final class EtcdStoreWriter {
     ProtobufMessage message =
         new ProtobufMessage().text(1, user.name()).text(2, user.passwordHash());
     user.roles().forEach(role -> message.always(3, bytes(role)));
-    // Without the options field, some etcd versions fail at the first request that checks a
-    // password.
+    // Always write the user's options (field 4), even if they are empty. Without that field, some
+    // etcd versions fail at the first request that checks a password.
     byte[] options = new ProtobufMessage().number(1, user.noPassword() ? 1 : 0).toBytes();
     return message.always(4, options).toBytes();
   }

@@ -8,7 +8,13 @@ import java.util.Map;
 public final class AdminScripts {
   private AdminScripts() {}
 
-  /** Returns the text of each script by its file name. */
+  /**
+   * Returns the texts of {@code env.sh} and {@code env.ps1}, by file name. They set the environment
+   * variables with which the command line connects to the cluster as root.
+   *
+   * @param admin the directory with the CA certificate and the root password
+   * @param endpoints the value for {@code HOLDFAST_ENDPOINTS}
+   */
   public static Map<String, String> of(Path admin, String endpoints) {
     return Map.of(
         "env.sh",

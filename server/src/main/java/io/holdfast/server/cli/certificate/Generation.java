@@ -26,7 +26,10 @@ public record Generation(long number, String id) {
 
   private static final Pattern LINE = Pattern.compile("generation (\\d{1,18}) (\\p{XDigit}{16})");
 
-  /** Returns a new version of the cluster folder, numbered one higher than the highest of these. */
+  /**
+   * Returns the next version of a cluster's generated files. It has a random ID, and a number that
+   * is one higher than the highest in {@code earlier}.
+   */
   public static Generation after(Collection<Generation> earlier) {
     return new Generation(
         earlier.stream().mapToLong(Generation::number).max().orElse(0) + 1,
@@ -43,7 +46,10 @@ public record Generation(long number, String id) {
         : Optional.empty();
   }
 
-  /** Returns the content of the file that lists these generations. */
+  /**
+   * Returns the content of {@link #FILE}: one line, {@code generation NUMBER ID}, for each version
+   * of the cluster's generated files, oldest first.
+   */
   public static String list(Collection<Generation> all) {
     return all.stream()
         .sorted(Comparator.comparingLong(Generation::number))

@@ -107,7 +107,8 @@ final class StreamRouter extends Http2FrameListenerDecorator {
     newestStreamId = Math.max(newestStreamId, streamId);
     StreamSplice splice = spliceOf(streamId);
     if (splice != null) {
-      // The HTTP server has no use for trailers.
+      // A second HEADERS frame of an HTTP request carries its trailers. The HTTP server does not
+      // use them, so pass on only whether the request has ended.
       splice.received(Unpooled.EMPTY_BUFFER, last);
     } else if (trailers || isGrpc(headers)) {
       carriesGrpc = true;

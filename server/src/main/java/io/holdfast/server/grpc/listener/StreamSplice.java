@@ -243,7 +243,7 @@ final class StreamSplice extends InnerConnection {
       }
       if (part instanceof HttpResponse response) {
         interim = response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
-        // This leaves out the headers that HTTP/2 forbids, such as Connection.
+        // The conversion drops the headers that HTTP/2 forbids, such as Connection.
         headers = HttpConversionUtil.toHttp2Headers(response, true);
       }
       if (part instanceof HttpContent content) {
@@ -280,8 +280,9 @@ final class StreamSplice extends InnerConnection {
     public void channelInactive(ChannelHandlerContext context) {
       if (!isOver()) {
         client.flush();
-        // Runs as a separate task, because Netty completes writes while it iterates over the
-        // streams.
+        // The HTTP server closed the connection before the response ended. Reset the stream once
+        // the data so far is written. Do so in a separate task, because Netty runs write callbacks
+        // while it iterates over the streams.
         client.whenWritten(
             () -> socket.eventLoop().execute(() -> client.reset(Http2Error.INTERNAL_ERROR)));
       }

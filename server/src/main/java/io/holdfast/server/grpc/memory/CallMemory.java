@@ -174,11 +174,12 @@ public final class CallMemory extends ServerStreamTracer {
   }
 
   /**
-   * Reserves memory for a unary response, replacing the reservation for the request and for what
-   * was read for it.
+   * Reserves memory for the response of a unary call. The memory that the call has already
+   * reserved, for its request and for the data read from the store, is reused for the response.
    *
+   * @param bytes the encoded size of the response
    * @param executed whether the request has changed something, so that it cannot be refused now
-   * @return the error to return instead, if the response cannot be sent
+   * @return empty if the response fits; otherwise the error to send instead of it
    */
   Optional<EtcdError> reserveResponse(long bytes, boolean executed) {
     MemoryBudget budget = reservation.budget();
@@ -194,8 +195,8 @@ public final class CallMemory extends ServerStreamTracer {
       return Optional.of(executed ? EtcdError.RESPONSE_DROPPED : refusal);
     }
     if (gateway.isPresent()) {
-      // The HTTP server keeps the message objects, which take more memory than their encoding, so
-      // the reservation must not shrink.
+      // This call comes from the member's own HTTP server, which keeps the response as Java
+      // objects. They take more memory than the encoded size, so never shrink the reservation.
       reservation.resize(Math.max(bytes, reservation.bytes()));
     }
     return Optional.empty();

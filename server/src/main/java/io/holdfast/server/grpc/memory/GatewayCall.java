@@ -20,15 +20,19 @@ public final class GatewayCall implements AutoCloseable {
   private final Queue<Long> unconsumed = new ConcurrentLinkedQueue<>();
 
   /**
-   * Creates an empty memory reservation for one call.
+   * Creates an empty memory reservation for one gRPC call.
    *
-   * @param pageBytes see {@link ResponseMemory#pageBytes}
+   * @param pageBytes the size at which a range response is cut short, with {@code more} set; see
+   *     {@link ResponseMemory#pageBytes}
    */
   public GatewayCall(MemoryBudget budget, long pageBytes) {
     this.memory = new ResponseMemory(budget.open(), pageBytes);
   }
 
-  /** Makes the call that is started with these headers use this memory. */
+  /**
+   * Puts this object into the headers of a gRPC call that is about to start, so that the call
+   * reserves its memory here.
+   */
   public void attachTo(Metadata headers) {
     HEADER.put(headers, this);
   }

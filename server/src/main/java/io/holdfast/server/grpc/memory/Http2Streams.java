@@ -183,7 +183,8 @@ public final class Http2Streams extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Returns the declared length of the first message; gRPC checks it before it reads the content.
+     * Returns the length that the stream's first gRPC message declares in its five-byte prefix.
+     * gRPC checks that length before it reads the message's content.
      */
     int firstMessageBytes() {
       return firstMessageBytes;
@@ -240,7 +241,8 @@ public final class Http2Streams extends ChannelInboundHandlerAdapter {
           writer.writeRstStream(
               context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
       try {
-        // gRPC and the call's handler see this as a cancellation by the client.
+        // Tell gRPC that the client has reset the stream, although the server did. gRPC and the
+        // call's handler then treat the call as canceled by the client.
         grpcListener.onRstStreamRead(context, stream.id(), Http2Error.CANCEL.code());
       } catch (Http2Exception e) {
         handler.onError(context, false, e);
@@ -259,7 +261,8 @@ public final class Http2Streams extends ChannelInboundHandlerAdapter {
      */
     private void closeUnless(ChannelFuture written) {
       if (!written.isDone()) {
-        // Closes from the pipeline's head, because gRPC's handler would wait for the other calls.
+        // Close the connection from the head of the pipeline, which bypasses gRPC's handler. That
+        // handler would first wait for the connection's other calls to end.
         channel
             .pipeline()
             .firstContext()

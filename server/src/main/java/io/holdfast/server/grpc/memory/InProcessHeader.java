@@ -6,9 +6,9 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * A gRPC metadata header that carries an object from the HTTP server to the gRPC services.
- * In-process calls pass their headers on unserialized; a header of the same name from the network
- * has no value.
+ * A gRPC metadata header that carries a Java object from the member's HTTP server to its gRPC
+ * services. This works because gRPC does not serialize the headers of an in-process call. A remote
+ * client cannot forge it: for a header that came over the network, {@link #get} returns empty.
  */
 public final class InProcessHeader<T> {
   private final Metadata.Key<InputStream> key;

@@ -23,7 +23,10 @@ import java.util.function.Predicate;
  * CallMemory}.
  */
 public final class MemoryGate implements ServerInterceptor {
-  /** A response that is not a protobuf message. */
+  /**
+   * A gRPC response that reports its own size, so that memory can be reserved for it. Responses
+   * that are not protobuf messages implement this.
+   */
   public interface Sized {
     /** Returns the encoded size of the response. */
     int sizeBytes();

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 
 /** The file of the audit log, and how it is rotated. */
 public record AuditOptions(Path path, LogRotation rotation) {
-  /** Throws a {@link StartupException} if the file cannot be written or read; changes nothing. */
+  /**
+   * Throws a {@link StartupException} if the audit log file cannot be written or read. It changes
+   * nothing on disk.
+   */
   public void check(DryRunDisk disk) {
     try {
       disk.requireAppendable(path);

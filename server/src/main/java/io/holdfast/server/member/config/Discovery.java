@@ -3,10 +3,10 @@ package io.holdfast.server.member.config;
 import java.util.Optional;
 
 /**
- * Marks a member whose initial cluster comes from DNS SRV records, which do not contain the
- * members' names.
+ * The result of looking up the initial cluster in DNS SRV records. A member's configuration has one
+ * only if it uses such records, which do not contain the members' names.
  *
- * @param failure why the records are unusable, if they are; only a member that already has data can
- *     then start
+ * @param failure why the records are unusable, or empty if they are usable. After a failure, only a
+ *     member that already has data can start.
  */
 public record Discovery(Optional<String> failure) {}

@@ -142,7 +142,8 @@ final class SerialHeap implements Heap {
   }
 
   private void keepFree(int percentMin, int percentMax) {
-    // The JVM rejects a minimum ratio above the maximum, even temporarily.
+    // Set the minimum free ratio to 0 first. The JVM rejects a minimum above the maximum, even
+    // between two calls.
     options.setVMOption(FREE_MIN, "0");
     options.setVMOption(FREE_MAX, Integer.toString(percentMax));
     options.setVMOption(FREE_MIN, Integer.toString(percentMin));

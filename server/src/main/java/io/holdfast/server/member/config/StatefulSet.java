@@ -11,10 +11,11 @@ import java.util.regex.Pattern;
 /**
  * The Kubernetes StatefulSet whose pods are the members of the cluster; see ADR 55.
  *
- * @param ordinal the number of this member's pod
+ * @param ordinal the number of this member's pod, such as 2 for {@code holdfast-2}
  * @param ownUrl this pod's peer URL, whose host begins with the pod's name
  * @param listed how many pods {@code --initial-cluster} names; 0 without that flag
  * @param mayBootstrap whether the pods create a cluster when none of them has data
+ * @param scale looks up the current number of replicas
  */
 public record StatefulSet(
     String name, int ordinal, MemberUrl ownUrl, int listed, boolean mayBootstrap, Scale scale) {
@@ -32,8 +33,9 @@ public record StatefulSet(
   }
 
   /**
-   * Returns the StatefulSet of a pod, or empty unless the name is that of a StatefulSet's pod and
-   * the URL's host begins with it.
+   * Derives the StatefulSet from a pod's name: {@code holdfast-2} is pod 2 of {@code holdfast}.
+   * Returns empty if the name does not have that form, or if the host of the peer URL does not
+   * begin with the pod's name and a dot. The other parameters become the record's components.
    */
   public static Optional<StatefulSet> ofPod(
       String pod, MemberUrl peerUrl, int listed, boolean mayBootstrap, Scale scale) {

@@ -40,7 +40,8 @@ final class DeadMemberReplacement implements Duty {
   private final ClusterLevels levels;
   private final Duration patience;
 
-  // Accessed only on the Raft loop.
+  // Since when each unreachable voter has been silent, by member ID. This field and the next three
+  // are accessed only on the Raft loop.
   private final Map<Long, Long> silentSinceNanos = new TreeMap<>();
   private final Set<Long> reported = new HashSet<>();
   private long term;

@@ -16,8 +16,8 @@ final class IdleMemoryRelease implements Duty {
   private static final long QUIET_BYTES_MAX = 1L << 20;
 
   /**
-   * The allocation per run of this task (one second) from which the member counts as busy. The
-   * shrunken young generation would then be collected twice a second.
+   * The member counts as busy in a second in which it allocates at least this many bytes. At that
+   * rate, a heap that was shrunk while idle would need two young GCs a second.
    */
   private static final long BUSY_BYTES_MIN = 8L << 20;
 
@@ -50,7 +50,8 @@ final class IdleMemoryRelease implements Duty {
   private static final long BYTES_PER_TIMEOUT_MILLI = 384L << 10;
 
   /**
-   * How much of the value cache an idle member keeps. It is enough for most configuration stores.
+   * How many bytes of cached key values an idle member keeps in memory. That is enough for all
+   * values of most configuration stores.
    */
   private static final long KEPT_VALUE_BYTES = 4L << 20;
 
@@ -107,8 +108,9 @@ final class IdleMemoryRelease implements Duty {
   public void run(long nowNanos) {
     count(heap.allocatedBytes() - seenBytes);
     if (narrow && (busyTurns >= TURNS_TO_WORK || hasGrownBy(2 * GROWTH_BYTES_MIN))) {
-      // Grow the heap under load. Also grow it once the old generation has grown a lot: growing
-      // takes a full GC, and waiting for even more data would make that pause longer.
+      // Return the shrunken heap to its full size, because the member is under load or its old
+      // generation has grown a lot. In the second case, do not wait for load: resizing takes a full
+      // GC, whose pause gets longer with more data.
       heap.widen();
       narrow = false;
     } else if (isAtRest() && isWorthNarrowing()) {
@@ -120,9 +122,11 @@ final class IdleMemoryRelease implements Duty {
   }
 
   /**
-   * Records the bytes allocated since the last run of this task, and updates the counts of
-   * consecutive busy and idle seconds. The idle count restarts after a busy second, or when the
-   * seconds counted so far have together allocated more than a whole idle period may.
+   * Updates the counts of consecutive busy and idle seconds. The idle count restarts after a busy
+   * second. It also restarts once the seconds counted so far have together allocated more than is
+   * allowed for {@code TURNS_TO_REST} idle seconds.
+   *
+   * @param bytes the bytes allocated since the last run of this task, a second ago
    */
   private void count(long bytes) {
     turns++;

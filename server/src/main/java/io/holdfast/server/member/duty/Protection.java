@@ -26,8 +26,11 @@ public record Protection(boolean authentication, boolean encryptsAll, long keysU
   }
 
   /**
-   * Reads the state from a member's metrics. Returns empty for an earlier release, which lacks
-   * those metrics.
+   * Reads the state of authentication and encryption from a member's metrics. Returns empty if the
+   * member runs an earlier release, which lacks those metrics.
+   *
+   * @param text the response of {@code /metrics}
+   * @param gauge returns the value of the metric with a given name
    */
   public static Optional<Protection> fromMetrics(String text, ToLongFunction<String> gauge) {
     return text.contains(KEYS_USED)

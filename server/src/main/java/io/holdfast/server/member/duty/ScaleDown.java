@@ -85,7 +85,11 @@ final class ScaleDown implements Duty {
     }
   }
 
-  /** Returns the member to remove next. */
+  /**
+   * Returns a member whose pod a scale-down removes, because its ordinal is {@code replicas} or
+   * higher. The leader is returned only if it is the last such member. Returns empty if there is
+   * none, or if {@code replicas} is 0.
+   */
   static Optional<MemberRecord> surplus(
       StatefulSet pods, int replicas, Collection<MemberRecord> members, long leaderId) {
     return members.stream()

@@ -53,7 +53,8 @@ final class BootstrapMarker {
       disk.open(file, Disk.Mode.CREATE).close();
       disk.syncDirectory(file.getParent());
     } catch (IOException e) {
-      // Members can share the file, and another one may have been faster.
+      // Several members can share one marker file. Ignore the failure if the file exists, because
+      // another member may have created it first.
       if (!disk.exists(file)) {
         throw e;
       }

@@ -43,8 +43,8 @@ final class PodOrigin {
   private static final long PAUSE_MILLIS = 500;
 
   /**
-   * How many pods beyond the replicas are also asked. During a scale-down they still run and may
-   * have the data.
+   * How many pods beyond the StatefulSet's replica count are asked for existing data before a new
+   * cluster is bootstrapped. During a scale-down, those pods still run and may have the data.
    */
   private static final int SURPLUS_PODS_ASKED = 2;
 
@@ -155,8 +155,9 @@ final class PodOrigin {
       IntStream.range(Math.max(1, replicas), replicas + SURPLUS_PODS_ASKED)
           .mapToObj(pods::peerUrl)
           .forEach(this::ask);
-      // Pods numbered above the replica count usually do not exist, so ignore that they did not
-      // respond. If the Kubernetes API gave no count, ignore only those without a DNS name.
+      // A pod that does not respond normally prevents a bootstrap. But the pods just asked are
+      // beyond the replica count and usually do not exist, so ignore their silence. If the
+      // Kubernetes API gave no replica count, ignore only the pods without a DNS name.
       silent.keySet().removeIf(url -> replicasKnown || !environment.resolves(url));
     }
     List<Answer> members = withData();

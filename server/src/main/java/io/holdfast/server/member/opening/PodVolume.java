@@ -51,7 +51,10 @@ final class PodVolume {
     }
   }
 
-  /** Generates a random member ID and records it. This also shows that the volume is writable. */
+  /**
+   * Generates a random member ID with which this pod will ask to join, and saves it in the name of
+   * an empty file on the data volume. Creating that file also proves that the volume is writable.
+   */
   long newCandidate() {
     long id = ReadOnlyIds.randomOther(environment.random());
     try (Resources lock = locked()) {

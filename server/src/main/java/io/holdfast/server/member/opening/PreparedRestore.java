@@ -55,10 +55,12 @@ public final class PreparedRestore {
   private static final Duration VALIDITY = Duration.ofHours(1);
 
   /**
-   * How much the restored revision grows for each millisecond between preparing a restore and
-   * running it. The rate is higher than a cluster's write rate, so a repeated restore starts above
-   * the revisions that the first one has reached. It is low enough that a restore that is prepared
-   * later starts higher still.
+   * How much the restored cluster's first revision grows for each millisecond between preparing a
+   * restore and running it.
+   *
+   * <p>The rate is higher than any cluster's write rate. So if the same restore is run again, it
+   * starts above the revisions that the first run has reached. The rate is also low enough that a
+   * restore that is prepared later starts at a higher revision still.
    */
   private static final long REVISIONS_PER_MILLI = 100;
 
@@ -77,8 +79,8 @@ public final class PreparedRestore {
   private final WaitLog waiting = new WaitLog(LOGGER, "the restore is waiting for all members: ");
 
   /**
-   * The new member IDs that the other members reported when they were last asked. The next map
-   * says, by member name, why the remaining ones have not reported an ID.
+   * The new member ID that each other member has generated for this restore, as reported when it
+   * was last asked. Members that have not reported one are absent.
    */
   private final Map<MemberRecord, Long> candidates = new LinkedHashMap<>();
 
@@ -105,8 +107,9 @@ public final class PreparedRestore {
   }
 
   /**
-   * Returns the backup's file name. It includes the token, so that a partial copy of the folder
-   * cannot pair the token with another backup.
+   * Returns the name of the backup file in the directory that the operator copies to each host. The
+   * name includes the restore's {@code --initial-cluster-token}. So if that directory is copied
+   * only in part, the token cannot end up being used with another backup.
    */
   public static String fileName(String token) {
     return "restore-" + token + ".db";
@@ -280,7 +283,10 @@ public final class PreparedRestore {
     return !Collections.disjoint(member.peerUrls(), config.initialAdvertisePeerUrls());
   }
 
-  /** Whether this member can have generated the ID for this restore. */
+  /**
+   * Whether this member can have generated a member ID for this restore. Such an ID contains a hash
+   * of the member's restore settings.
+   */
   boolean isOwnId(long id) {
     return isDrawnBy(configured.identity().memberId(), id);
   }

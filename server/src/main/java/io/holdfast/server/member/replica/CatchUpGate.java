@@ -120,8 +120,9 @@ public final class CatchUpGate {
    */
   void applied(long proposedNanos) {
     if (proposedNanos - confirmedNanos.get() >= REFRESH_NANOS / 2) {
-      // Record this in a later task. The listeners that update the rules and quotas have not yet
-      // seen the entries that are being applied, so writes would be checked against old ones.
+      // Mark the member as caught up only in a later task. The listeners that update the rules and
+      // quotas have not yet seen the log entries being applied now. If writes passed at once, they
+      // would be checked against the old rules and quotas.
       member.node().execute(() -> caughtUpTo(proposedNanos));
     }
   }
@@ -141,7 +142,8 @@ public final class CatchUpGate {
     }
     long start = member.nanoTime();
     waiting.incrementAndGet();
-    // Writes start in the order of their arrival, as they do when none waits.
+    // Chain this write behind the previous waiting one, so that writes start in the order of their
+    // arrival.
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<Void> previous = lastWaiting.getAndSet(started);
     CompletionStage<Void> confirmed = current ? previous : confirm();

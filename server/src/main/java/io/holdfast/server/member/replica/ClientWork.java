@@ -87,8 +87,9 @@ public final class ClientWork {
   }
 
   /**
-   * Like {@code run}, for work that builds the response of a gRPC call. Its memory is added to the
-   * call's reservation, {@code memory}.
+   * Like {@code run}, for work that builds the response of a gRPC call.
+   *
+   * @param memory the gRPC call's memory reservation, to which the memory of the work is added
    */
   public <T> CompletionStage<T> respond(
       Caller caller, Optional<ResponseMemory> memory, Function<StoreView, T> work) {

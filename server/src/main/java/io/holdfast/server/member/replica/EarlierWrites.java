@@ -31,8 +31,8 @@ public final class EarlierWrites {
   }
 
   /**
-   * Completes when each write that was encoded before the last rule change is applied here, was
-   * refused or has timed out.
+   * Completes when all writes that were encoded before the encryption rules last changed have
+   * finished: each was applied on this member, was refused or has timed out.
    */
   public CompletionStage<Void> settled() {
     return settled.minimalCompletionStage();

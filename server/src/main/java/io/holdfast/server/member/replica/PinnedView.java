@@ -106,7 +106,8 @@ public record PinnedView(MvccStore store, long revision, ResultMeter meter) impl
           WorkMeter.hold(PAIR_BYTES + 2L * key.length);
           visitor.accept(key);
         });
-    // If this view's revision was compacted, the deletion of a key may have been missed.
+    // Fail if the store was compacted past this view's revision. Compaction removes the records of
+    // deleted keys, so the scan above may have missed a key.
     if (revision < store.compactRevision()) {
       throw EtcdError.COMPACTED.asException();
     }

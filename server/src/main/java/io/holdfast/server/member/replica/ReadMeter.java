@@ -7,8 +7,9 @@ import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.mvcc.ResultMeter;
 
 /**
- * Accounts for one attempt of a read: its memory against the budget, and its work against the limit
- * of its thread.
+ * Measures one attempt to read keys from the store. It reserves memory as the result grows. It
+ * aborts the attempt with {@link Retry} if memory is short, or if the read is too large for the
+ * thread that it runs on (see {@link Effort}).
  */
 final class ReadMeter implements ResultMeter {
   /** A read extends its memory reservation whenever its result exceeds it by this many bytes. */
@@ -16,11 +17,14 @@ final class ReadMeter implements ResultMeter {
 
   /** Where a read runs, and how much work it may do there. */
   enum Effort {
-    /** On the Raft loop or a network thread: a few microseconds, without file access. */
+    /**
+     * A read that runs directly on the Raft loop or a network thread. It may take only a few
+     * microseconds, and must not access a file.
+     */
     INLINE(256, MemoryBudget.SMALL_BYTES),
-    /** On a worker that long reads never occupy: a few milliseconds. */
+    /** A read of a few milliseconds. It runs on a worker thread that long reads never occupy. */
     SHORT(20_000, MemoryBudget.MEDIUM_BYTES),
-    /** On the workers for long reads, without a limit. */
+    /** A read of any size. It runs on one of the worker threads for long reads. */
     LONG(Long.MAX_VALUE, Long.MAX_VALUE);
 
     private final long keysMax;
@@ -58,9 +62,11 @@ final class ReadMeter implements ResultMeter {
   private long loadedBytes;
 
   /**
-   * Creates the meter for one attempt at a read.
+   * Creates the meter for one attempt to read keys from the store.
    *
-   * @param reservedBytes the memory that was reserved for it in advance
+   * @param effort the kind of thread that the read runs on, which limits its keys and bytes
+   * @param memory the reservation to which the memory of the result is added
+   * @param reservedBytes the memory that was reserved for the read in advance
    */
   ReadMeter(Effort effort, ResponseMemory memory, long reservedBytes) {
     this.effort = effort;

@@ -80,7 +80,10 @@ final class RulesMemory {
     return 0;
   }
 
-  /** Returns the size of the user or role that a command adds to. */
+  /**
+   * Returns the current size of the user or role that a command would enlarge, for example by
+   * granting it a role or a permission. Returns 0 for any other command.
+   */
   private long changedBytes(Command command) {
     AuthState state = member.applier().auth();
     if (command instanceof Command.UserGrantRole grant && state.users().containsKey(grant.user())) {

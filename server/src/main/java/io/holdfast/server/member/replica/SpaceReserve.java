@@ -24,7 +24,10 @@ final class SpaceReserve {
     this.disk = disk;
   }
 
-  /** Returns whether the write fits into the remaining reserve, and deducts its size if so. */
+  /**
+   * Returns whether a write fits into the storage space that is set aside for when the store is
+   * full. If so, deducts the write's size from that space.
+   */
   synchronized boolean take(WriteRequest write) {
     long cost = SpaceCost.bytes(write.command());
     Exemption part =

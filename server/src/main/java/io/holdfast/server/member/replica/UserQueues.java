@@ -14,8 +14,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Runs each user's tasks one after the other. So a shared queue that the tasks then wait in, such
- * as for a thread or for memory, holds at most one task of each user. Thread-safe.
+ * Runs each user's tasks one after the other. A started task may still have to wait in a queue that
+ * all users share, such as for a thread or for memory. This class ensures that each user has at
+ * most one task in such a queue. Thread-safe.
  */
 final class UserQueues {
   private static final int WAITING_MAX = 4096;

@@ -101,8 +101,9 @@ public final class WritePreview implements Refusals {
   }
 
   /**
-   * Records how much of a quota the previewed transaction would use, and returns how much the
-   * earlier ones of the same preview would use.
+   * Adds to the amount of a quota that the previewed transactions would use. Returns the total from
+   * before this call, which is what the earlier transactions of the same preview would use. For an
+   * independent transaction (see {@link Series#separate}), it records nothing and returns 0.
    */
   public long use(String quota, long amount) {
     if (!cumulative) {

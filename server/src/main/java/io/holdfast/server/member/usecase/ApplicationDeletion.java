@@ -112,7 +112,7 @@ public final class ApplicationDeletion {
     return found;
   }
 
-  /** Returns a number of keys for a description, such as {@code 1 key}. */
+  /** Formats a key count as text, such as {@code 1 key} or {@code 3 keys}. */
   public static String keys(int count) {
     return count + (count == 1 ? " key" : " keys");
   }

@@ -52,7 +52,7 @@ public final class ApplicationDirectory {
   private static final long NAME_BYTES = 100;
   private static final long PERMISSION_STEPS = 50;
 
-  /** The extension that creates an {@link ApplicationDirectory} for a caller. */
+  /** Creates an {@link ApplicationDirectory} that shows what one caller may see. */
   public interface Source {
     ApplicationDirectory open(StoreView store, Caller caller);
   }
@@ -137,9 +137,11 @@ public final class ApplicationDirectory {
   }
 
   /**
-   * Returns the key prefixes under which applications are usually stored. These are {@code
-   * config/}, its equivalent for each tenant (such as {@code team-a/config/}) and for each key
-   * range that the caller may read, and the prefixes in {@code recorded}.
+   * Returns the key prefixes under which applications are usually stored. These are
+   * {@code config/}, and its equivalent for each tenant (such as {@code team-a/config/}) and for
+   * each key range that the caller may read.
+   *
+   * @param recorded further prefixes to include: those configured for recording history
    */
   public List<String> usualRoots(Collection<Key> recorded) {
     Set<String> roots = new TreeSet<>(Set.of(Layer.DEFAULT_ROOT));
@@ -159,8 +161,11 @@ public final class ApplicationDirectory {
   }
 
   /**
-   * Returns {@link #usualRoots}, and every other prefix under which an application was created, has
-   * a schema or has a running instance.
+   * Returns all known key prefixes under which applications are stored, such as {@code config/}.
+   * These are the {@link #usualRoots}, and every other prefix under which an application was
+   * created, has a schema or has a running instance.
+   *
+   * @param recorded further prefixes to include: those configured for recording history
    */
   public SortedSet<String> roots(Collection<Key> recorded) {
     SortedSet<String> roots = new TreeSet<>(usualRoots(recorded));
@@ -237,10 +242,12 @@ public final class ApplicationDirectory {
   }
 
   /**
-   * Returns the layer prefixes, such as {@code config/shop/}, for which internal keys of one kind
-   * exist. Such a key consists of the prefix {@code records}, such as that of all schemas, followed
-   * by a layer prefix. Only layers that begin with {@code start} are returned. It does not check
-   * the caller's permissions.
+   * Returns the layers, such as {@code config/shop/}, for which the store has internal keys of one
+   * kind, such as schemas. It does not check the caller's permissions.
+   *
+   * @param records the common prefix of those internal keys; in each key, a layer's prefix follows
+   *     it
+   * @param start only the layers whose prefix begins with this text are returned
    */
   private Stream<String> foldersAfter(String records, String start) {
     return KeySearch.folders(store, records + start).stream()
@@ -315,7 +322,10 @@ public final class ApplicationDirectory {
     return layers.flatMap(layer -> Reach.profileOf(layer).stream());
   }
 
-  /** Returns the layers of an application's profiles that a permission of any role names. */
+  /**
+   * Returns the application's profile layers, such as {@code config/shop,prod/}, that are named in
+   * a permission of some role.
+   */
   private Stream<String> granted(ApplicationKeys place) {
     String start = place.profilesPrefix();
     return grantedByRoot.computeIfAbsent(place.root(), this::grantedUnder).tailSet(start).stream()
@@ -439,7 +449,10 @@ public final class ApplicationDirectory {
     return declared.isEmpty() || declared.contains(profile) || profiles(place).containsKey(profile);
   }
 
-  /** Returns the known name that an unknown application name is probably a misspelling of. */
+  /**
+   * Suggests a correction for a misspelled application name: the name of a similar application
+   * under the same prefix. Returns empty if the given application exists, or if no name is similar.
+   */
   public Optional<String> nearest(ApplicationKeys place) {
     List<String> names = new ArrayList<>(applications(place.root()));
     names.add(Layer.SHARED);

@@ -34,8 +34,9 @@ public interface ApplicationRecords {
   List<String> folders();
 
   /**
-   * Adds the earlier revisions of the feature's keys for an application to {@code versions}, which
-   * determines how far the purge compacts. Runs inside {@code ClientWork}.
+   * Adds the key ranges in which this feature stores an application's data to {@code versions}. A
+   * purge of the application then compacts the store far enough to remove the old versions of those
+   * keys. It is called on a {@code ClientWork} thread.
    */
   void findEarlierVersions(String application, EarlierVersions versions);
 }

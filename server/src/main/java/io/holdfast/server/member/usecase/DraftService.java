@@ -58,9 +58,9 @@ public interface DraftService {
   /**
    * The writes that will undo a temporary change at its deadline.
    *
-   * @param reference the rollout's name and ID
-   * @param detail why the restore fails or will fail; otherwise empty
-   * @param writes an empty value deletes its key
+   * @param reference identifies the rollout that made the change, as {@code NAME@DRAFT-ID}
+   * @param detail why undoing the change fails or will fail; otherwise empty
+   * @param writes the value to restore for each key; an empty value deletes the key
    */
   record PendingRestore(
       String reference,
@@ -94,9 +94,11 @@ public interface DraftService {
       Caller approver, ApplicationKeys application, LayerRecord.Proposal proposal);
 
   /**
-   * Writes the keys that record which named shared layers an application uses. The caller's
-   * permissions must have been checked at {@code revision}.
+   * Writes the keys that record which named shared layers an application uses.
    *
+   * @param root the key prefix under which the application is stored, such as {@code config/}
+   * @param revision the revision at which the caller's permissions were checked
+   * @param conditions what must hold for the writes to be applied
    * @return false if a condition fails, or if an approval rule or a rollout under {@code root} has
    *     been written since that revision
    */

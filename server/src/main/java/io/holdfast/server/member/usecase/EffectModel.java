@@ -31,10 +31,10 @@ public interface EffectModel {
   /**
    * A summary of how a change of an application's keys alters its properties.
    *
-   * @param digest a hash over the altered properties, or empty if there are none. It covers their
-   *     old and new values, both before and after expanding references, and whether they come from
-   *     a key with a lease.
-   * @param expiring the properties whose new value depends on a lease
+   * @param digest a hash of the altered properties, or empty if there are none. It covers their old
+   *     and new values, with and without {@code ${...}} references expanded. It also covers whether
+   *     each value comes from a key with a lease.
+   * @param expiring the names of the properties whose new value depends on a key with a lease
    */
   record Difference(String digest, Set<String> expiring) {}
 
@@ -50,10 +50,12 @@ public interface EffectModel {
   <T> Optional<T> withinLimits(Supplier<T> work);
 
   /**
-   * Reads the keys in some layers of an application.
+   * Reads the keys in some layers of an application, optionally as they would be after a write.
    *
-   * @return the stored keys or, if {@code write} changes these layers, each possible result of it;
-   *     a transaction with conditions can have several
+   * @param place the application
+   * @param write a write to simulate; empty to read the keys as they are stored
+   * @return one state with the stored keys, if no write changes these layers. Otherwise one state
+   *     for each possible result of the write; a transaction with conditions can have several.
    */
   List<State> read(
       StoreView view,

@@ -126,8 +126,8 @@ public final class HiddenValues implements WriteCheck {
   }
 
   /**
-   * Returns the message with hidden values removed. It copies the batch, because watchers share
-   * batches and their encodings.
+   * Returns a watch message in which the hidden keys have empty values. It copies the events
+   * instead of changing them, because other watchers share the same events and their encoded bytes.
    */
   WatchMessage masked(WatchMessage message) {
     if (message instanceof WatchMessage.Events held

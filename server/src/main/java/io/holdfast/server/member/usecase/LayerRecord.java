@@ -14,10 +14,11 @@ import java.util.stream.Stream;
  * The stored list of the named shared layers that one application uses. It is stored as JSON, so
  * renaming a record component changes the stored format.
  *
- * @param uses the layers that it uses; later ones win
- * @param granted the layers on which its roles were given read permission, also those that it does
- *     not use
- * @param proposals none, or the one list that waits for approval
+ * @param format the version number of the stored format
+ * @param uses the names of the shared layers that the application uses; later ones take precedence
+ * @param granted the shared layers that the application's roles were given permission to read,
+ *     including any that it does not use
+ * @param proposals empty, or one new list of shared layers that waits for approval
  */
 public record LayerRecord(
     int format, List<String> uses, List<String> granted, List<Proposal> proposals) {

@@ -39,7 +39,10 @@ public record ListChange(
         + (approver.isEmpty() ? "" : ", approved by " + approver);
   }
 
-  /** Returns this change as an undo log entry, with its author, time and message. */
+  /**
+   * Converts this change of an application's shared layers to an undo log entry, the form in which
+   * the history reads writes. The entry has the change's author, time and message.
+   */
   public UndoEntry asWrite(long revision) {
     return new UndoEntry(revision, revision, author, new Annotation(millis, message, summary()));
   }

@@ -70,7 +70,10 @@ public record NamedLayers(StoreView store) {
         : Optional.empty();
   }
 
-  /** Returns the range with one key for each application that uses the layer. */
+  /**
+   * Returns the range of the index keys that list the users of a shared layer. There is one key for
+   * each application that uses the layer.
+   */
   public static KeyRange usersOf(ApplicationKeys layer) {
     return KeyRange.prefix(folder(USERS, layer));
   }
@@ -131,8 +134,9 @@ public record NamedLayers(StoreView store) {
   }
 
   /**
-   * Whether a prefix contains a shared layer that the roles of some application may read; see
-   * {@link #readers}.
+   * Whether some shared layer under a key prefix, such as {@code config/kafka/} under
+   * {@code config/}, is shared with an application. That means that the application's roles may
+   * read the layer; see {@link #readers}.
    */
   public boolean isAnyShared(String prefix) {
     return KeySearch.hasKey(store, READERS + encoded(prefix));
@@ -147,9 +151,9 @@ public record NamedLayers(StoreView store) {
   }
 
   /**
-   * Returns the applications whose roles may read a shared layer. Besides those that use it, these
-   * include those that used it before or plan to. The returned objects do not include each
-   * application's own list of shared layers.
+   * Returns the applications whose roles have permission to read a shared layer. These are the
+   * applications that use the layer, used it before, or plan to use it. In the returned objects,
+   * the application's own list of shared layers is not filled in.
    */
   public List<ApplicationKeys> readers(ApplicationKeys layer) {
     return namedIn(READERS, layer);
@@ -212,8 +216,11 @@ public record NamedLayers(StoreView store) {
   }
 
   /**
-   * Returns the applications whose {@link LayerRecord} was last written at a revision that matches.
-   * The returned objects do not include their shared layers.
+   * Returns the applications whose stored list of shared layers ({@link LayerRecord}) was last
+   * written at certain revisions. In the returned objects, that list is not filled in.
+   *
+   * @param modRevision is given the revision of each list's last write, and returns true to include
+   *     its application
    */
   public List<ApplicationKeys> recorded(LongPredicate modRevision) {
     List<ApplicationKeys> found = new ArrayList<>();
@@ -247,8 +254,9 @@ public record NamedLayers(StoreView store) {
   }
 
   /**
-   * Returns the writes that delete an application's {@link LayerRecord}, its entries in the indexes
-   * of shared layers, and the history of its list.
+   * Returns the writes that delete all records of which shared layers an application uses. These
+   * are its current list ({@link LayerRecord}), the recorded changes to that list, and the index
+   * keys that name it as a user or reader of a shared layer.
    */
   public List<Operation> deleting(ApplicationKeys application) {
     List<Operation> writes = indexWrites(application, LayerRecord.NONE);

@@ -21,15 +21,16 @@ import java.util.stream.Stream;
 /**
  * An event that webhooks report about an application. It contains no property value.
  *
- * @param event one of {@code Webhook.EVENTS}
- * @param layers the changed layers that the application reads, which may be shared
- * @param draft the draft's name; empty for a direct change
- * @param reason the author's message
- * @param detail what the server adds, such as why it rolled back
- * @param timeMillis 0 if unknown; the message then has the time at which it is sent
- * @param page the path of the console's page, unencoded
- * @param approver only for an approval
- * @param restarts only for a completed rollout
+ * @param event the kind of event, one of {@code Webhook.EVENTS}
+ * @param layers the changed layers that the application reads, which may be shared layers
+ * @param draft the draft's name; empty for a change that was written without a draft
+ * @param reason the message with which the author described the change
+ * @param detail an explanation from the server, such as why it rolled back
+ * @param timeMillis when the event happened; if 0 (unknown), the notification has the time at which
+ *     it is sent
+ * @param page the path of the web console's page about the event, not URL-encoded
+ * @param approver who approved; set only if the event is an approval
+ * @param restarts whether instances still need a restart; set only for a completed rollout
  */
 public record Notice(
     String event,
@@ -108,17 +109,20 @@ public record Notice(
   }
 
   /**
-   * A write that may need a webhook notification. The notification is built only when it is about
-   * to be sent.
+   * A write that may need a webhook notification.
    *
-   * @param subject distinguishes it from the other candidates of its revision
+   * @param subject a text that distinguishes this candidate from the others of the same revision
+   * @param notice builds the notification, or returns empty if none is needed; it is called only
+   *     when the notification is about to be sent
    */
   public record Candidate(long revision, String subject, Supplier<Optional<Notice>> notice) {}
 
   /**
-   * Returns the names of the properties that differ between two values of a key, such as two
-   * versions of a YAML document. If it finds none, returns the property name that the key's path
-   * stands for.
+   * Returns the names of the properties that differ between the old and the new value of a key,
+   * such as two versions of a YAML document. If it finds none, it returns the property that the key
+   * itself names, such as {@code db.host} for {@code db/host}.
+   *
+   * @param path the key without its layer's prefix
    */
   public static Set<String> propertiesOf(
       String path, Optional<Octets> before, Optional<Octets> after) {
@@ -135,9 +139,9 @@ public record Notice(
   }
 
   /**
-   * Returns the names and values of the properties that one key sets. Properties with an empty
-   * value are left out, because they may not be properties at all. A line of a multi-line secret
-   * parses as a name without a value, and property names are sent to webhooks.
+   * Returns the names and values of the properties that one key sets. Those with an empty value are
+   * left out, so that no secret leaks. A line of a multi-line secret parses as a property name
+   * without a value, and property names are sent to webhooks.
    */
   private static Set<Map.Entry<String, Octets>> entries(String path, Optional<Octets> value) {
     return value.stream()

@@ -32,7 +32,10 @@ public record OtherLayers(ApplicationKeys recorded, List<String> read, List<Inst
         : Optional.of("it reads " + new OtherLayers(recorded, read, List.of()).difference());
   }
 
-  /** Returns a warning with the cause and remedy for all these instances. */
+  /**
+   * Returns a warning that these instances read different shared layers than the store records for
+   * their application. It names some of the instances, and says how to fix that.
+   */
   public String warning() {
     List<String> names =
         instances.stream().map(one -> Ascii.truncate(one.name(), NAME_CHARS_MAX, "...")).toList();
@@ -70,8 +73,10 @@ public record OtherLayers(ApplicationKeys recorded, List<String> read, List<Inst
   }
 
   /**
-   * Counts the instances that a change does not reach because they do not read a shared layer that
-   * their application is recorded as using.
+   * Counts the instances that will miss a change of a shared layer. The store records that their
+   * application uses the layer, but they do not read it.
+   *
+   * @param reach names the changed layers
    */
   public long countMissing(Reach reach) {
     return instances.stream()

@@ -17,8 +17,11 @@ public interface OutdatedInstances {
   record Outdated(String id, String name, List<String> properties) {}
 
   /**
-   * Returns the outdated instances, including any that has merely not reported the latest change
-   * yet. One that has rejected a value is left out, because it could not start with that value.
+   * Returns the application instances that have not applied some stored value. This includes one
+   * that has merely not reported the latest change yet. An instance that has rejected a value is
+   * left out, because it could not start with that value.
+   *
+   * @param reach only the instances that read one of its layers are returned
    */
   List<Outdated> in(StoreView view, Reach reach);
 

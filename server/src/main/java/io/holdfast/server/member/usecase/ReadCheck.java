@@ -9,6 +9,9 @@ import java.util.concurrent.CompletionStage;
  * Lets a feature refuse a range request or a read-only transaction, before permissions are checked.
  */
 public interface ReadCheck {
-  /** Returns a stage that fails with the refusal, or nothing if the read may go ahead. */
+  /**
+   * Checks a read. Returns empty if the read is allowed, and otherwise a stage that fails with the
+   * error for the client.
+   */
   <T> Optional<CompletionStage<T>> refusal(Caller caller, Operation read);
 }

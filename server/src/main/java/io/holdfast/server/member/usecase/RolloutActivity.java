@@ -19,8 +19,10 @@ public interface RolloutActivity {
   String AT_DEADLINE = "restored automatically at the deadline";
 
   /**
-   * Whether a history entry's origin shows that the server undid a temporary change at its
-   * deadline. The entry's user then did not make this write, but only started the temporary change.
+   * Whether a history entry is the server's automatic undo of a temporary change at its deadline.
+   * The user named in such an entry did not make the write, but only started the temporary change.
+   *
+   * @param origin the entry's free-text field that says where the write came from
    */
   static boolean isByDeadline(String origin) {
     return origin.matches("rollout [^,]+, " + AT_DEADLINE);
@@ -60,18 +62,19 @@ public interface RolloutActivity {
   }
 
   /**
-   * A rollout as it concerns one application.
+   * A rollout, as shown in the activity list for one application.
    *
-   * @param state the state for display, such as {@code paused}
-   * @param user who started it
-   * @param origin who wrote and approved it
-   * @param reason why it was rolled back, or its restarts have stopped
-   * @param layers the application's layers that it changes, and that the caller may read
-   * @param keys some of the keys that it changes in them
-   * @param awaitingRestart how many instances still wait for a restart after it has completed
-   * @param restartOnly whether it restarts instances without a change
-   * @param wide whether it can change other applications too
-   * @param mayUndo whether the caller may abort it while it is in progress, or else revert it
+   * @param state the rollout's state for display, such as {@code paused}
+   * @param user who started the rollout
+   * @param origin a text that says who wrote and who approved its draft
+   * @param reason why the rollout was rolled back, or why it has stopped restarting instances
+   * @param layers the application's layers that the rollout changes, and that the caller may read
+   * @param keys some of the changed keys in those layers
+   * @param awaitingRestart how many instances still need a restart after the rollout has completed
+   * @param restartOnly whether the rollout only restarts instances, and changes no key
+   * @param wide whether the rollout can change other applications too
+   * @param mayUndo whether the caller may abort the rollout while it is in progress, or revert it
+   *     afterwards
    */
   record Entry(
       String name,
@@ -106,12 +109,16 @@ public interface RolloutActivity {
   /** Passes the rollouts that were in progress at any time in a period to the collector. */
   void collect(StoreView store, Caller caller, Period period, Collector collector);
 
-  /** Returns a lookup of rollouts for one page of the activity list. */
+  /**
+   * Returns an object that finds the rollouts of an application at a revision, as far as the caller
+   * may see them. Create one for each requested page of the activity list.
+   */
   Entries entries(StoreView store, Caller caller);
 
   /**
-   * Returns the readable layers whose list of rollouts since {@code sinceMillis} may be incomplete,
-   * because the records of old rollouts are deleted.
+   * Returns the prefixes of the layers for which rollouts since {@code sinceMillis} may be missing
+   * from the activity list, because the records of old rollouts are deleted. It returns at most
+   * {@code limit} layers, and only those that the caller may read.
    */
   List<String> layersWithExpired(StoreView store, Caller caller, long sinceMillis, int limit);
 }

@@ -70,7 +70,10 @@ public record UnknownProfiles(ApplicationDirectory directory) {
     return uses;
   }
 
-  /** Returns the warnings for a request that reads an application with some profiles. */
+  /**
+   * Returns warnings about the profiles that a read request asks for, but that the application
+   * probably does not have, as after a typo.
+   */
   public List<String> ofRead(ApplicationKeys application, Collection<String> profiles) {
     return warnings(profiles.stream().map(name -> new Use(application, name, "")), true);
   }
@@ -85,8 +88,12 @@ public record UnknownProfiles(ApplicationDirectory directory) {
   }
 
   /**
-   * Like {@link #ofWrite}, for the keys that a series of transactions puts. Each map is one
-   * transaction; an empty value is a delete, and is ignored.
+   * Returns warnings about unknown profiles in the keys that some transactions put; see
+   * {@link #ofWrite}.
+   *
+   * @param steps one map from keys to new values for each transaction; an empty value is a delete,
+   *     and is ignored
+   * @param layers returns the layer that a key belongs to, or empty if it is in none
    */
   public List<String> ofChanges(
       List<Map<Octets, Optional<StoredValue>>> steps, Function<Octets, Optional<Layer>> layers) {
@@ -168,8 +175,9 @@ public record UnknownProfiles(ApplicationDirectory directory) {
   }
 
   /**
-   * Returns a warning if a profile is probably a typo: it has keys, but no role, schema or instance
-   * knows it, and its name resembles a profile with which the application was created.
+   * Returns a warning if a profile that has stored keys is probably a typo. That is so if no role,
+   * schema or running instance names the profile, and its name resembles one of the profiles with
+   * which the application was created.
    */
   private Optional<String> storedTypo(ApplicationKeys place, String profile) {
     SortedSet<String> created = new TreeSet<>(directory.profiles(place, Origin.CREATION));

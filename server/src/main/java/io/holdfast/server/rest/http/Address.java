@@ -83,8 +83,8 @@ record Address(String path, List<Map.Entry<String, String>> parameters) {
   }
 
   /**
-   * Returns the URI that Quarkus REST matches against the resources. It decodes the path twice, so
-   * each percent sign is escaped again.
+   * Returns the URI that Quarkus REST uses to select a resource method. Quarkus REST decodes the
+   * path twice, so each percent sign in the path is escaped once more.
    */
   URI forMatching() {
     return URI.create(

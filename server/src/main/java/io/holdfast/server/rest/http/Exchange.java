@@ -221,7 +221,10 @@ public final class Exchange {
     onEnd(streams.take());
   }
 
-  /** Treats a client that half-closes the connection as gone. For responses that never end. */
+  /**
+   * Makes the request end when the client closes its sending side of the connection (a TCP
+   * half-close). Use it for a response that never ends by itself.
+   */
   public void endWithInput() {
     HttpExchanges.endWithInput(routing.request().connection());
   }
@@ -243,7 +246,10 @@ public final class Exchange {
         () -> {});
   }
 
-  /** Continues on the event loop with a result from another thread. */
+  /**
+   * Returns a stage with the same result as the given one that completes on this request's event
+   * loop, whichever thread completes the given stage.
+   */
   public <T> CompletionStage<T> here(CompletionStage<T> stage) {
     return Future.fromCompletionStage(stage, context).toCompletionStage();
   }
@@ -389,8 +395,8 @@ public final class Exchange {
     callMemory.attachTo(headers);
     CallOptions options =
         CallOptions.DEFAULT.withExecutor(task -> context.runOnContext(turn -> task.run()));
-    // Uses the root context, so that a call started in another call's callback is not canceled with
-    // that call.
+    // Start the call in gRPC's root context. Otherwise a call that is started in another call's
+    // callback would be canceled together with that other call.
     io.grpc.Context previous = io.grpc.Context.ROOT.attach();
     try {
       ClientCall<Q, R> call = member.channel().newCall(method, options);
@@ -440,7 +446,10 @@ public final class Exchange {
     return routing.request().method().name().equals(HttpMethod.HEAD);
   }
 
-  /** Runs the authentication mechanisms. */
+  /**
+   * Authenticates the request with Quarkus Security, and saves the caller's identity in this
+   * object.
+   */
   CompletionStage<Void> identify() {
     // Remove Quarkus' handler of failed authentication, which would send a 401 without a body.
     routing.remove(QuarkusHttpUser.AUTH_FAILURE_HANDLER);

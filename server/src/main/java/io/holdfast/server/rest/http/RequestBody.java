@@ -48,8 +48,8 @@ final class RequestBody {
             refuse(whole, EtcdError.REQUEST_IS_TOO_LARGE);
           } else if (!memory.receive(
               2L * part.length(), () -> refuse(whole, EtcdError.TOO_MANY_REQUESTS))) {
-            // Memory is short. Twice the size is reserved, because the buffer grows by doubling and
-            // is copied at the end.
+            // The memory budget has no room for this chunk. A chunk needs twice its size, because
+            // the buffer grows by doubling and is copied at the end.
             refuse(whole, EtcdError.TOO_MANY_REQUESTS);
           } else {
             body.appendBuffer(part);

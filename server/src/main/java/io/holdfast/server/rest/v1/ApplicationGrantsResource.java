@@ -29,7 +29,10 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 
-/** Grants a role the permissions of an {@link ApplicationGrant}. */
+/**
+ * The REST resource that gives a role the key permissions for one kind of access to an application;
+ * see {@link ApplicationGrant}.
+ */
 @Path("/application-grants")
 @RequestScoped
 public class ApplicationGrantsResource {

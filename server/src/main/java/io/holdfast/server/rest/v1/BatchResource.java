@@ -114,7 +114,11 @@ public class BatchResource {
     return KeyName.of(Objects.requireNonNullElse(change.key, ""));
   }
 
-  /** Returns the puts or deletes of a change, without its condition. */
+  /**
+   * Converts one change of a batch to the transaction operations that put or delete its key, and
+   * the key that stores its content type. The change's {@code modRevision} condition is not
+   * included.
+   */
   public static List<RequestOp> operationsOf(Change change) {
     KeyName key = keyOf(change);
     return valueOf(change)
@@ -123,8 +127,9 @@ public class BatchResource {
   }
 
   /**
-   * Converts a change for drafts and uploads, where the condition is optional and the key keeps its
-   * lease.
+   * Converts a change from JSON to the protobuf message that drafts and uploads use. Unlike in a
+   * batch, its {@code modRevision} condition is optional. It must not name a lease, because the key
+   * keeps the lease that it has.
    */
   public static KeyChange keyChangeOf(Change change) {
     KeyChange.Builder result = writeOf(change);

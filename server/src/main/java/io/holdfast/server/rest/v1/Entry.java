@@ -8,7 +8,10 @@ import io.holdfast.server.rest.stream.JsonPieces.Utf8Value;
 import java.util.Optional;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
-/** A key, a version of it, or a change to it in a JSON body. Null fields are left out. */
+/**
+ * The JSON form of a key in the REST API: its current state, an earlier version, or a change to it.
+ * Null fields are left out.
+ */
 public record Entry(
     @JsonUnwrapped Key name,
     Long modRevision,
@@ -92,8 +95,10 @@ public record Entry(
   }
 
   /**
-   * Returns a copy with a value and its content type. The type is {@code companion}, the stored
-   * one, if that is present, and is otherwise detected from the value.
+   * Returns a copy of this entry with a value and the value's content type.
+   *
+   * @param companion the content type that is stored for the value; if empty, the type is detected
+   *     from the value
    */
   Entry withTypedValue(ByteString bytes, Optional<ByteString> companion) {
     return withValue(bytes, ContentTypes.ofValue(bytes, companion));

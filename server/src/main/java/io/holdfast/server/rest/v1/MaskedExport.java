@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Masks the secrets of an export that is only displayed. */
+/**
+ * Replaces the secrets in exported configuration with bullets, for an export that is displayed and
+ * not saved.
+ */
 record MaskedExport(Exchange exchange, SortedMap<Octets, StoredValue> stored) {
   /**
    * Returns the stored values with their secrets masked. It serves the export styles that list keys
@@ -35,7 +38,10 @@ record MaskedExport(Exchange exchange, SortedMap<Octets, StoredValue> stored) {
     return masked;
   }
 
-  /** Undoes the escaping of the mask characters in a properties file. */
+  /**
+   * Turns the masks in the text of a properties file back into bullets. A mask is the row of bullet
+   * characters that replaces a secret, and writing the file has turned each into a Unicode escape.
+   */
   static String withReadableMasks(String file) {
     return file.replace("\\u2022".repeat(Secrecy.MASK.length()), Secrecy.MASK);
   }
@@ -66,9 +72,11 @@ record MaskedExport(Exchange exchange, SortedMap<Octets, StoredValue> stored) {
   }
 
   /**
-   * Whether {@code name} is a list or list element that the file has as a secret in the other
-   * notation. That is so if the name is {@code hosts} and {@code hosts[0]} is secret, or if the
-   * name is {@code hosts[0]} and {@code hosts} is secret.
+   * Whether a property is secret because its list is secret under another name. A list can be one
+   * property, {@code hosts}, or one for each element, {@code hosts[0]}. This returns true for
+   * {@code hosts} if {@code hosts[0]} is secret, and for any {@code hosts[N]} if {@code hosts} is.
+   *
+   * @param file has the names of the secret properties in the exported file
    */
   private static boolean isList(Secrecy file, String name) {
     return file.properties().contains(name + "[0]")

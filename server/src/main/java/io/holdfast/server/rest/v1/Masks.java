@@ -62,7 +62,10 @@ public final class Masks {
   }
 
   /**
-   * Finds the secrets among some values, as the caller. Call it only inside {@link Exchange#work}.
+   * Returns, for each value in order, which parts of it are secret. It uses the permissions of the
+   * request's caller. Call it only inside {@link Exchange#work}.
+   *
+   * @param root the key prefix of the layers, such as {@code config/}; empty lets the store decide
    */
   static List<Secrecy> classify(
       Exchange exchange, Optional<String> root, List<SecretService.Value> values) {
@@ -121,7 +124,8 @@ public final class Masks {
   }
 
   /**
-   * Returns a value with its mask, or unchanged if it was not added. Call it after {@link #find}.
+   * Returns a copy of a value that also says which parts of it are secret. Returns the value
+   * unchanged if it was not passed to {@link #add}. Call it after {@link #find}.
    */
   public Entry.Value on(Entry.Value content) {
     return found.containsKey(content)

@@ -68,8 +68,9 @@ public class MasksResource {
   }
 
   private static Request read(byte[] json) {
-    // Reserve memory for each JSON element. An element can be as short as three bytes, so the
-    // body's size does not bound the memory that parsing takes.
+    // Count the commas outside strings, and reserve memory for one JSON element for each. An
+    // element can be as short as three bytes, so parsing can take far more memory than the body's
+    // size.
     boolean quoted = false;
     for (int index = 0; index < json.length; index += json[index] == '\\' ? 2 : 1) {
       quoted ^= json[index] == '"';

@@ -20,8 +20,9 @@ import org.eclipse.microprofile.openapi.models.responses.APIResponse;
 /** Runs at build time, and adds what all operations share: error responses, and HEAD for GET. */
 public final class OpenApiFilter implements OASFilter {
   /**
-   * Exceptions to the generated IDs of HEAD operations, by the ID of the matching GET operation.
-   * They must not change, because generated clients use them as method names.
+   * Maps the OpenAPI operation ID of a GET to that of its HEAD, where the usual rule ({@code getX},
+   * {@code listX} or {@code readX} gives {@code headX}) does not apply. The IDs must not change,
+   * because generated clients use them as method names.
    */
   private static final Map<String, String> HEAD_IDS =
       Map.of("listFolders", "headListFolders", "describe", "headDescription");
@@ -69,8 +70,8 @@ public final class OpenApiFilter implements OASFilter {
   }
 
   /**
-   * Adds a binary content type beside a wildcard, because client generators skip an operation that
-   * has only the wildcard.
+   * Adds {@code application/octet-stream} to a body that is described with the wildcard media type
+   * (any type). Client generators skip an operation whose body has only that wildcard.
    */
   private static void nameABinaryType(Content content) {
     if (content != null && content.hasMediaType(MediaType.WILDCARD)) {

@@ -70,17 +70,18 @@ final class PagedRange {
   }
 
   /**
-   * Passes the keys to the reader in order, until it returns false.
+   * Passes the remaining keys of the prefix to {@code reader} in order, until it returns false.
    *
-   * @return whether keys are left
+   * @param stepKeys the most keys to fetch with one range request
+   * @return true if the reader stopped early; false if it accepted all keys
    */
   CompletionStage<Boolean> read(int stepKeys, Predicate<KeyValue> reader) {
     return exchange
         .call(KVGrpc.getRangeMethod(), request.setLimit(stepKeys).build())
         .thenCompose(
             part -> {
-              // This member has served a read at the revision and so has applied it. The later
-              // range requests can therefore be serializable.
+              // The response shows that this member has applied the revision being read. Further
+              // range requests read the same revision, so they can be serializable (local) reads.
               request.setSerializable(true);
               if (request.getRevision() == 0) {
                 request.setRevision(part.getHeader().getRevision());

@@ -228,8 +228,8 @@ public class ParseResource {
 
   private static Parsed changes(ImportPlan plan, SortedMap<Octets, StoredValue> stored) {
     if (plan.file().keys().isEmpty()) {
-      // A failed export leaves an empty file, and importing that with "replace" would delete
-      // everything.
+      // Reject a file without keys. It may be the result of a failed export, and importing it with
+      // "replace" would delete everything.
       throw unreadable(new IllegalArgumentException("The file contains no keys."));
     }
     SortedMap<Octets, Optional<StoredValue>> all;

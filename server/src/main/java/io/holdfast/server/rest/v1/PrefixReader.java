@@ -37,11 +37,11 @@ public final class PrefixReader {
   private long typeBytes;
 
   /**
-   * Creates a reader.
+   * Creates a reader for an export or an import. If the prefixes hold too much data, reading fails
+   * with status 413 and the advice to use the command line instead.
    *
-   * @param command "export" or "import": the command that the error recommends for more than the
-   *     limit
-   * @param revision 0 for the current one
+   * @param command "export" or "import": the {@code holdfast} command that this advice names
+   * @param revision the revision to read at; 0 for the current one
    */
   PrefixReader(Exchange exchange, String command, List<String> prefixes, long revision) {
     this(

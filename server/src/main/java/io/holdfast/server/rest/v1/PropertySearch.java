@@ -24,8 +24,8 @@ final class PropertySearch {
 
   PropertySearch(String text) {
     wanted = relaxed(text);
-    // Drop list indexes such as [0] from the search words, because a document's text need not
-    // contain them.
+    // Split the search text into words, for a quick test of whether a document is worth parsing.
+    // Drop list indexes such as [0], because a YAML or JSON list does not spell them out.
     words = Stream.of(wanted.replaceAll("\\[\\d*]?|\\d*]", ".").split("\\.", -1)).toList();
   }
 
@@ -42,8 +42,8 @@ final class PropertySearch {
   }
 
   /**
-   * Whether a key or its value has all the search words, so that it is worth parsing if it is a
-   * document.
+   * Whether every word of the search text occurs in the key or in its value. Only then can a stored
+   * document have a matching property, and is worth parsing.
    */
   boolean mayBeIn(KeyValue pair) {
     if (wanted.isEmpty() || !pair.getKey().isValidUtf8()) {
@@ -63,10 +63,10 @@ final class PropertySearch {
     if (document.isEmpty()) {
       return List.of();
     }
-    // A property's full name is a prefix that comes from the document's key, followed by the
-    // entry's name, and a match may span both. A match within the prefix alone would list every
-    // entry. To rule that out, keep only the prefix's last characters, one fewer than the search
-    // text has.
+    // The full name of a property in a document is a prefix, derived from the document's key, plus
+    // the entry's name. A match may span both. But a match inside the prefix alone must not count,
+    // or every entry would be listed. So keep only the end of the prefix, one character shorter
+    // than the search text.
     String prefix = relaxed(document.get().prefix());
     String start = prefix.substring(Math.max(0, prefix.length() - wanted.length() + 1));
     try {

@@ -44,8 +44,11 @@ public final class PropertyUpdate {
   private final Map<String, Write> writes = new TreeMap<>();
 
   /**
-   * Creates an update of {@code layer}, which is one of the target's layers. Copied values come
-   * from the source.
+   * Creates an update that writes to one layer.
+   *
+   * @param target the current effective properties of the application and profiles to update
+   * @param layer the prefix of the layer to write to, one of those that {@code target} lists
+   * @param source the effective properties from which copied values are taken
    */
   PropertyUpdate(PropertiesResponse target, String layer, PropertiesResponse source) {
     this.target = target;
@@ -53,8 +56,8 @@ public final class PropertyUpdate {
     this.source = source;
     dialect = dialectOf(target);
     target.getPropertiesList().forEach(one -> present.put(dialect.visible(one.getName()), one));
-    // Spring distinguishes node-1-1 from node-11 if both are set, so an exact name takes
-    // precedence.
+    // Index the properties by their exact names too, overwriting the normalized names above. Spring
+    // normally treats node-1-1 and node-11 as one name, but not if both are set.
     target.getPropertiesList().forEach(one -> present.put(one.getName(), one));
   }
 
@@ -64,7 +67,11 @@ public final class PropertyUpdate {
 
   /**
    * Returns an identifier that is equal for property names that must be copied together: all
-   * elements of one list, or all spellings of one property.
+   * elements of one list, such as {@code hosts[0]} and {@code hosts[1]}, or all spellings of one
+   * property.
+   *
+   * @param table only supplies the dialect (Spring or SmallRye), which decides which spellings mean
+   *     the same property
    */
   public static String groupOf(String name, PropertiesResponse table) {
     List<ListNames.Element> lists = ListNames.elements(name);
@@ -182,14 +189,19 @@ public final class PropertyUpdate {
   }
 
   /**
-   * Returns the key that already sets a property in the layer, or else a new key: the layer's
-   * prefix followed by {@code path}.
+   * Returns the store key to write for a property. That is the key that already sets the property
+   * in the layer being updated, if there is one. Otherwise it is the layer's prefix followed by
+   * {@code path}, such as {@code config/shop/} and {@code db/host}.
    */
   private String keyOf(String name, String path) {
     return plainKeys(name).findFirst().orElse(layer + path);
   }
 
-  /** Returns the key path for a property name. A new name with slashes is taken as a path. */
+  /**
+   * Converts a property name to the part of a key that follows the layer's prefix: {@code db.host}
+   * gives {@code db/host}. A name that contains a slash and is not an existing property is taken to
+   * be such a path already, and is returned unchanged.
+   */
   private String pathOf(String name) {
     boolean isPath = name.contains("/") && find(name).findAny().isEmpty();
     return isPath ? name : PropertyName.toPath(name, true).orElse(name);

@@ -88,8 +88,9 @@ public class PropertyUpdateResource {
     if (edits.copy != null) {
       reading = read(root, edits.application, edits.from);
     } else if (!layer.equals(target.getLayers(0))) {
-      // Editing one element of a list copies the other elements into the layer. Read them with only
-      // this layer's profile active, so that none comes from a layer with higher precedence.
+      // Editing one element of a list also copies the list's other elements into the edited layer.
+      // Read those elements with only that layer's profile active, so that none of them comes from
+      // a layer with higher precedence.
       reading = read(root, own.application(), own.profile().orElse(""));
     }
     return reading.thenCompose(

@@ -150,9 +150,9 @@ public class SearchResource {
   }
 
   /**
-   * If the pair holds the content type of the last candidate, attaches it and returns true. This
-   * happens even if the page is full, because the type decides whether the candidate is parsed as a
-   * document.
+   * Handles a key that stores the content type of the most recent search candidate: saves the type
+   * in that candidate, and returns true. Returns false for any other key. This is done even if the
+   * page is full, because the type decides whether the candidate's value is parsed as a document.
    */
   private boolean takeType(KeyValue pair) {
     if (byProperty.isEmpty() || candidates.isEmpty()) {
