@@ -156,8 +156,8 @@ public final class RolloutKeys {
   }
 
   /**
-   * Returns the prefix of the keys with the IDs of the instances that needed a restart when the
-   * rollout completed.
+   * Returns the key prefix under which a rollout lists the instances that needed a restart when it
+   * completed. There is one key for each, ending in the instance's ID.
    */
   public static String awaitingRestart(String draftId) {
     return DATA + draftId + "/awaiting/";

@@ -38,7 +38,12 @@ public record RolloutReader(StoreView view) {
    */
   public record Stored(Rollout rollout, long modRevision) {}
 
-  /** A key as it is now; the value is empty if it does not exist. */
+  /**
+   * The current state of a key.
+   *
+   * @param present its metadata, such as its modification revision and lease
+   * @param value its value and content type; empty if the key does not exist
+   */
   public record Held(Present present, Optional<Value> value) {}
 
   public long revision() {
@@ -159,7 +164,11 @@ public record RolloutReader(StoreView view) {
         pair(RolloutKeys.part(draftId, number)).orElseThrow(ChangeCodec::unreadable).value());
   }
 
-  /** Returns the changes that a user has sent in the first {@code parts} requests of an upload. */
+  /**
+   * Returns the changes of an upload, which is a set of changes that a user has sent in several
+   * requests because of its size. {@code parts} is the number of those requests. Throws
+   * INVALID_ROLLOUT if the data of one is missing or has expired.
+   */
   public List<Change> upload(String user, long uploadId, int parts) {
     List<Change> changes = new ArrayList<>();
     long bytes = 0;
@@ -394,8 +403,9 @@ public record RolloutReader(StoreView view) {
   }
 
   /**
-   * Visits the per-instance keys under {@code prefix}, such as status reports, of the applications
-   * that a rollout affects. {@code reach} lists those applications.
+   * Visits the keys that are stored per instance under {@code prefix}, such as status reports. Only
+   * the keys of the applications in {@code reach}, which are those that a rollout affects, are
+   * read.
    */
   private void forEach(Reach reach, String prefix, Consumer<KeyValue> visitor) {
     reach.readers().forEach(folder -> forEach(prefix + folder, visitor));

@@ -51,7 +51,10 @@ public record StartScope(
   private static final int CHARS_MAX = 1_000;
   private static final int VERSION_DIGITS = 16;
 
-  /** Throws INVALID_ROLLOUT if a name is invalid or too long. */
+  /**
+   * Validates the names of the application, its profiles and its shared layers. Throws
+   * INVALID_ROLLOUT if one is invalid, or if they are too long in total.
+   */
   public StartScope {
     prefix = ProfileLayers.asFolder(prefix);
     profiles = profiles.stream().distinct().toList();

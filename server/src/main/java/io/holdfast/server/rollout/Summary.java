@@ -58,8 +58,8 @@ public record Summary(
   }
 
   /**
-   * Returns the applications that the rollout's changes can affect. It assumes all profiles of the
-   * target application, because a summary does not list the changed layers.
+   * Returns the applications that the rollout's changes can affect. A summary does not say which
+   * profiles' layers are changed, so the result covers all profiles of the rollout's application.
    */
   public Reach reach() {
     return Reach.of(Stream.concat(reached.stream(), Stream.of(target)).toList()).usedBy(users);

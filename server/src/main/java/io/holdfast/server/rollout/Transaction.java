@@ -149,7 +149,10 @@ public final class Transaction {
     return Key.of(RolloutKeys.startedWith(rollout.draft().id()) + instance.id());
   }
 
-  /** Records the instances that get the stored values only when they restart. */
+  /**
+   * Marks instances as needing a restart, because they still run with other values than the stored
+   * ones. One key is written for each instance, under the draft's ID.
+   */
   public Transaction awaitRestart(Draft draft, List<Instance> instances) {
     String prefix = RolloutKeys.awaitingRestart(draft.id());
     instances.forEach(one -> put(Key.of(prefix + one.id()), new byte[0]));
@@ -179,8 +182,8 @@ public final class Transaction {
   }
 
   /**
-   * Adds the write of one key. The transaction fails if the key has changed since {@code present}
-   * was read.
+   * Adds the put or delete of one key. {@code present} is the key's metadata as it was read, and
+   * the transaction fails if the key has been modified since.
    */
   public Transaction change(Present present, Change change) {
     compares.add(Present.unchanged(present.key(), present.modRevision()));

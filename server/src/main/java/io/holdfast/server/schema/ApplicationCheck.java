@@ -143,8 +143,9 @@ final class ApplicationCheck {
                 if (!allWarnings && environment.acceptsByAffectedKeys(part)) {
                   return;
                 }
-                // If all layers together are too large, check only the changed ones. If even those
-                // are too large, puts are refused, but a write that only deletes gets a warning.
+                // First check the write together with all layers that these profiles read. If that
+                // exceeds a size or work limit, check only the layers that the write changes. If
+                // that fails too, refuse the write, unless it only deletes keys; then just warn.
                 Limit.attempt(
                         shared ? SHARED_STEPS_MAX : STEPS_MAX,
                         () -> environment.check(layers, part))
@@ -192,7 +193,10 @@ final class ApplicationCheck {
     return inAllEnvironments(environment -> environment.checkUses(former));
   }
 
-  /** Returns the findings for the stored values. */
+  /**
+   * Checks the application's stored values against its schemas, and returns the violations and
+   * warnings.
+   */
   List<Finding> ofStored() {
     return inAllEnvironments(Environment::checkStored);
   }
@@ -238,7 +242,10 @@ final class ApplicationCheck {
     return KeyState.read(values, layers.stream().map(KeyRange::prefix).toList());
   }
 
-  /** Checks the application's schemas that apply under one list of active profiles. */
+  /**
+   * The check of an application's values for one list of active profiles, such as {@code prod},
+   * against the schemas that apply to that list.
+   */
   private final class Environment {
     private final List<String> profiles;
     private final List<StoredSchema> versions;
@@ -287,7 +294,11 @@ final class ApplicationCheck {
               .accept(write, store.revision() + 1, rules);
     }
 
-    /** Checks a write against the {@code included} layers, and records the others as skipped. */
+    /**
+     * Checks the values that the application would have after a write, reading only the layers in
+     * {@code included}. The other layers of these profiles are reported to the caller as skipped
+     * because of their size.
+     */
     void check(List<String> included, Write write) {
       layers.stream()
           .filter(layer -> !included.contains(layer) && unread.add(layer))

@@ -153,7 +153,10 @@ public final class Catalog {
     return name.kind() == SchemaKey.Kind.JSON || name.kind() == SchemaKey.Kind.APPLICATION;
   }
 
-  /** Converts the key that marks a running instance into the key of the schema that it uses. */
+  /**
+   * Returns the key of the schema that a running instance uses. {@code running} is the marker key
+   * that is stored for that instance; it has the same target and ID as the schema.
+   */
   static SchemaKey schemaOf(SchemaKey running) {
     return new SchemaKey(running.target(), SchemaKey.Kind.APPLICATION, running.id());
   }

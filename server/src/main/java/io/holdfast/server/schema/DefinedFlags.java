@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The flags that the {@code flagd} keys define after a write. Each key is parsed once. An object
- * serves one check.
+ * Looks up which feature flags will be defined, once a write is applied, in the keys named
+ * {@code flagd}. Those hold flag definitions in the JSON format of OpenFeature's flagd. Each key is
+ * parsed once. Use a new object for each write that is checked.
  */
 final class DefinedFlags {
   private final StoreView store;
@@ -28,7 +29,10 @@ final class DefinedFlags {
   private final Map<Octets, StoredValue> written;
   private final List<KeyRange> deleted;
 
-  /** The flag names that each key defines; empty if the key does not exist. */
+  /**
+   * Caches the names of the feature flags that each {@code flagd} key defines. The value is an
+   * empty {@code Optional} if the key does not exist.
+   */
   private final Map<String, Optional<Set<String>>> names = new HashMap<>();
 
   private final Map<Layer, List<String>> keys = new HashMap<>();

@@ -153,7 +153,9 @@ public final class FlagCheck {
 
     void run(DefinedFlags defined, List<Finding> findings) {
       KeyProperties properties = new KeyProperties(key, layer.prefix(), value);
-      // With a JSON content type, a flagd key is also parsed into entries. Check its whole text.
+      // A key named "flagd" holds feature flag definitions as one JSON text. If it has a JSON
+      // content type, it is also split into one property per JSON field. Ignore those, and check
+      // the text as a whole.
       boolean isOwnKey = properties.whole().name().equals(FlagDocument.PROPERTY);
       for (StoredClaim claim : isOwnKey ? List.of(properties.whole()) : properties.claims()) {
         String text = claim.property().value();

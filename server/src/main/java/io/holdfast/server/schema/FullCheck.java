@@ -63,7 +63,10 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     return cache.catalog(store, target);
   }
 
-  /** Returns the directory of the applications that the caller may see. */
+  /**
+   * Returns an {@link ApplicationDirectory} for looking up applications and their profiles, limited
+   * to those that the caller may see.
+   */
   public ApplicationDirectory directory() {
     return viewer.directory(store, new KnownApplications(this));
   }
@@ -137,9 +140,9 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
   }
 
   /**
-   * Returns the findings for any of the writes.
+   * Checks each write against the schemas, and returns the violations and warnings of all of them.
    *
-   * @throws StoreException INVALID_SCHEMA for a put of an unusable schema
+   * @throws StoreException INVALID_SCHEMA if a write stores a schema that cannot be used
    */
   public List<Result> ofWrites(List<Write> writes) {
     return ofWrites(writes, true);
@@ -164,8 +167,9 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
   }
 
   private List<Result> ofWrites(List<Write> writes, boolean allWarnings) {
-    // Warnings, violations and each shared layer's findings are limited separately, so that many of
-    // one kind cannot hide a refusal of another kind.
+    // The number of findings is capped. Count them separately for warnings, for violations and for
+    // each shared layer, so that a flood of warnings, for example, cannot crowd out the violation
+    // that refuses the write.
     Map<List<?>, Integer> counts = new HashMap<>();
     Set<Result> results = new LinkedHashSet<>();
     Consumer<Result> collector =

@@ -40,9 +40,10 @@ final class KeyState {
   }
 
   /**
-   * Reads the ranges.
+   * Copies all keys in the given ranges, with their values, from the store into memory.
    *
-   * @throws io.holdfast.server.error.StoreException TOO_LARGE_FOR_SCHEMA_CHECK
+   * @throws io.holdfast.server.error.StoreException TOO_LARGE_FOR_SCHEMA_CHECK if they exceed
+   *     {@link #BYTES_MAX}
    */
   static KeyState read(StoreView store, Collection<KeyRange> ranges) {
     SortedMap<Octets, Version> versions = new TreeMap<>();

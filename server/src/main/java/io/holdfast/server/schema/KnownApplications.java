@@ -102,8 +102,9 @@ final class KnownApplications implements ApplicationDirectory.Contents {
   }
 
   /**
-   * Searches for a dialect within a work limit. Returns empty if the keys are too large, so that a
-   * large layer of one profile cannot block requests for another.
+   * Runs a search for whether an application uses Spring or SmallRye Config, with a limit on its
+   * work. Returns empty if it finds nothing or exceeds the limit. Exceeding it is not an error, so
+   * that a huge layer of one profile cannot make requests for another profile fail.
    */
   private static Optional<Dialect> bounded(Supplier<Optional<Dialect>> search) {
     List<Dialect> found = new ArrayList<>(1);
@@ -117,7 +118,11 @@ final class KnownApplications implements ApplicationDirectory.Contents {
     return new Application(place, keys).signs();
   }
 
-  /** Returns an application's keys, with values only for those that are named like a file. */
+  /**
+   * Returns the keys in an application's own layers, to guess its framework from. Values are read
+   * only for keys named like a configuration file, such as {@code application.yaml}. The other keys
+   * get a placeholder value.
+   */
   private static SortedMap<Octets, StoredValue> namesAndFiles(
       StoreView store, ApplicationKeys place) {
     SortedMap<Octets, StoredValue> keys = new TreeMap<>();

@@ -12,7 +12,10 @@ import java.util.Optional;
 final class Limit {
   private Limit() {}
 
-  /** Runs the code, and returns the error message if it exceeds a size or work limit. */
+  /**
+   * Runs {@code part}, a piece of a schema check. Returns the error message if it was aborted for
+   * exceeding a size or work limit, and empty if it completed.
+   */
   static Optional<String> attempt(Runnable part) {
     return attempt(Long.MAX_VALUE, part);
   }

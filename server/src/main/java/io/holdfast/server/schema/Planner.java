@@ -121,8 +121,12 @@ public final class Planner {
   }
 
   /**
-   * Returns the effective properties that differ between two states of one application. {@code
-   * former} and {@code place} give the shared layers that it uses before and after.
+   * Returns the effective properties that differ between two states of one application.
+   *
+   * @param former the application, with the shared layers that it uses in the earlier state
+   * @param place the application, with the shared layers that it uses in the later state
+   * @param before its keys and values in the earlier state
+   * @param after its keys and values in the later state
    */
   public Plan between(
       ApplicationKeys former,
@@ -218,7 +222,10 @@ public final class Planner {
     return viewer.mayRead(KeyRange.single(key.toByteArray()));
   }
 
-  /** Whether the caller may read a changed key. If not, adds a note to the plan. */
+  /**
+   * Whether the caller may read a changed key. If not, adds a note to the plan that changes in the
+   * key's layer are left out. {@code layer} supplies the layer's prefix for that note.
+   */
   private boolean admits(Octets key, Supplier<String> layer) {
     boolean readable = mayRead(key);
     if (!readable) {
@@ -387,8 +394,9 @@ public final class Planner {
     Application written = stored.with(changes);
     Plan.Application plan =
         compare(stored, written, KeyState.differences(before, written.values()));
-    // Warn of instances that read other shared layers than the store lists. Do so for a request
-    // without writes too, because clients send one to get an application's warnings.
+    // Warn if running instances read other shared layers than those that are stored for their
+    // application. Also do so for a plan without writes: clients request such an empty plan just to
+    // get an application's warnings.
     if (!place.uses().isEmpty() || writes.isEmpty()) {
       directory.otherLayers(place).forEach(this::note);
     }
@@ -450,8 +458,9 @@ public final class Planner {
   }
 
   /**
-   * Adds notes on unreadable layers. They depend only on permissions, so they do not reveal which
-   * layers exist.
+   * Adds notes to the plan that say which layers were ignored because the caller may not read them.
+   * The notes are derived from the caller's permissions, not from the stored keys, so they do not
+   * reveal which layers exist.
    */
   private void noteUnread(ApplicationKeys place, Set<String> layers, Set<Octets> changed) {
     for (String layer : layers) {

@@ -219,8 +219,9 @@ public final class SchemaCache {
 
   private SecretReferences references(
       StoreView store, ApplicationKeys place, Function<ApplicationKeys, SecretRule> rules) {
-    // The "secrets" cache also has entries whose key is a root prefix, such as config/. The "${}"
-    // in this key keeps it distinct from those: they end with a slash, and this key does not.
+    // Build the key under which this application's references are kept in the "secrets" cache. That
+    // cache also has entries keyed by a prefix such as config/, which ends with a slash. The "${}"
+    // is only a separator that keeps the two kinds of key from colliding.
     String key = place.target() + "${}" + String.join(",", place.uses());
     Cached<Predicate<String>> known = secrets.getIfPresent(key);
     long since = known == null ? 0 : known.revision;
@@ -264,7 +265,8 @@ public final class SchemaCache {
         };
     KeyRange keys = KeyRange.prefix(SchemaKey.PREFIX + root);
     if (Limit.attempt(SECRETS_STEPS_MAX, () -> Catalog.forEachName(store, keys, add)).isPresent()) {
-      // The limit was exceeded. The unread schemas could declare any property secret, so mask all.
+      // Reading the schemas exceeded the work limit. Those not yet read could declare any property
+      // secret, so treat every property name as a secret.
       return name -> true;
     }
     Predicate<String> all = names.or(NameScope.anyOf(ofTeams));

@@ -32,7 +32,10 @@ final class SchemaChanges {
   private final FullCheck check;
   private final Map<String, Catalog> catalogs = new HashMap<>();
 
-  /** The size in bytes of each application schema that the write puts into effect. */
+  /**
+   * The size in bytes of each application schema that the checked write puts into effect, grouped
+   * by application and profiles. The limits on the number and size of schemas apply to each group.
+   */
   private final Map<Environment, Map<SchemaKey, Integer>> sizes = new HashMap<>();
 
   SchemaChanges(FullCheck check) {

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The schema that the build of an application wrote, applied to one deployment.
+ * A schema file that an application's build has generated, parsed for use with one deployment of
+ * that application.
  *
- * @param warning present if the file was written for other profiles
+ * @param place the location of the application's keys in the store
+ * @param warning present if the file was generated for other profiles than the deployment's
  */
 public record SchemaFile(
     ApplicationKeys place, Declarations declarations, Optional<Finding> warning) {

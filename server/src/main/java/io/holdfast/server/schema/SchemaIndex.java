@@ -45,7 +45,10 @@ public final class SchemaIndex {
    */
   private final PrefixIndex<String> byPrefix = new PrefixIndex<>();
 
-  /** The key prefixes that the schemas of each target check; none if its mode is {@code off}. */
+  /**
+   * Maps each key or prefix that has schemas to the key prefixes whose writes those schemas check.
+   * There are no such prefixes if its enforcement mode is {@code off}.
+   */
   private final Map<String, Set<String>> byTarget = new ConcurrentHashMap<>();
 
   /**
@@ -187,7 +190,8 @@ public final class SchemaIndex {
   Optional<String> rootOf(byte[] key) {
     for (byte[] prefix : byPrefix.prefixesOf(key)) {
       for (String target : byPrefix.itemsOf(prefix)) {
-        // Only an application schema checks several prefixes. A JSON Schema checks just one.
+        // Tell an application's schema from a plain JSON Schema by the number of key prefixes that
+        // it checks: several (the application's layers) instead of just one.
         if (byTarget.getOrDefault(target, Set.of()).size() > 1) {
           return ApplicationKeys.ofTarget(target).map(ApplicationKeys::root);
         }

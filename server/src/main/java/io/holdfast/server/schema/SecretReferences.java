@@ -40,9 +40,13 @@ final class SecretReferences implements Predicate<String> {
   private static final long KEY_STEPS_MAX = 100_000_000;
 
   /**
-   * A property that refers to others.
+   * A property whose value refers to other properties with {@code ${...}}.
    *
-   * @param secret whether its value or its document shows that it is a secret
+   * @param key the key that sets the property
+   * @param inDocument whether the property is an entry of a document such as a YAML file
+   * @param secret whether it is recognizable as a secret without a schema: its value contains
+   *     credentials, or a neighboring entry of its document labels it as a secret
+   * @param targets the names of the properties that it refers to
    */
   record Reference(
       String key, String name, boolean inDocument, boolean secret, List<String> targets) {

@@ -47,7 +47,10 @@ final class SharedSections {
     freeBytes = bytesMax;
   }
 
-  /** Returns the heap size of the sections if none is shared. */
+  /**
+   * Returns the heap size of a schema's framework settings, counting every section in full as if no
+   * other schema shared it.
+   */
   static long heapBytes(RuntimeSchema runtime) {
     return sectionsOf(runtime).stream().mapToLong(Section::heapBytes).sum();
   }
@@ -73,8 +76,8 @@ final class SharedSections {
    * in the memory limit stays unshared.
    */
   @SuppressWarnings(
-      "ReferenceEquality") // Sections are compared by reference, so a copy that was parsed
-  // concurrently is not shared.
+      "ReferenceEquality") // Only the registered object is shared. An equal section that was parsed
+  // concurrently is a separate copy, which takes its own memory.
   synchronized Retained retain(RuntimeSchema runtime) {
     List<Use> shared = new ArrayList<>();
     long ownBytes = 0;

@@ -37,9 +37,11 @@ public record StoredSchema(
       Dialect dialect) {}
 
   /**
-   * Returns the name under which a schema is stored. Its content decides the kind.
+   * Returns the key under which to store a schema for the key or prefix {@code target}. The
+   * schema's text, {@code value}, decides whether that is the key of an application's schema or of
+   * a plain JSON Schema.
    *
-   * @throws StoreException INVALID_SCHEMA
+   * @throws StoreException INVALID_SCHEMA if the text cannot be parsed
    */
   public static SchemaKey nameFor(String target, byte[] value) {
     Optional<ApplicationSchema> schema;

@@ -118,8 +118,9 @@ record StoredSecrets(MemberContext member, SchemaCache cache) implements SecretS
     }
 
     /**
-     * Whether the caller may read or write a key. If not, the key is classified without its
-     * application's secret declarations, which the caller must not learn.
+     * Whether the caller may read or write a key. If not, whether its value is a secret is decided
+     * without the secret properties that its application has declared. The answer would otherwise
+     * reveal those declarations to the caller.
      */
     boolean mayUse(String key) {
       KeyRange range = KeyRange.single(Key.of(key));
@@ -187,8 +188,10 @@ record StoredSecrets(MemberContext member, SchemaCache cache) implements SecretS
     }
 
     /**
-     * Returns a value with its content type. If the caller gave none that makes it a document, the
-     * stored type is looked up, because some listings omit content types.
+     * Pairs a value with the content type by which to parse it when searching it for secrets.
+     * Callers do not always supply the content type. So if the text may be a document such as YAML,
+     * but neither the key's name nor the supplied type says so, the key's stored content type is
+     * used.
      */
     private StoredValue typed(Value value) {
       boolean mayBeDocument =

@@ -13,8 +13,10 @@ final class Succession {
   private boolean hasNext;
 
   /**
-   * Adds the next older schema, and returns a copy that says whether it is in effect. Schemas must
-   * be added newest first.
+   * Decides whether a schema is in effect, and returns a copy with that flag set. Call it for each
+   * of the application's schemas, newest first, because the decision depends on the newer ones.
+   *
+   * @param running whether an instance that published this schema is still running
    */
   StoredSchema addOlder(StoredSchema schema, boolean running) {
     if (schema.name().isNext()) {

@@ -29,7 +29,10 @@ public final class TeamSecrets {
 
   private TeamSecrets() {}
 
-  /** Returns an estimate of the heap size of a name with its spellings. */
+  /**
+   * Estimates the heap bytes needed to cache one secret property name, including its alternative
+   * spellings.
+   */
   static long heapBytes(String name) {
     return NAME_BYTES + 4L * name.length();
   }

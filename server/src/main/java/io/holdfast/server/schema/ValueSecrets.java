@@ -130,7 +130,8 @@ final class ValueSecrets {
         secrets.add(entry.claim().name());
       }
     }
-    // Comments, and entries that a later one replaces, can have secrets too.
+    // Also search the document's raw text. The parsed entries omit comments and duplicates that a
+    // later entry replaces, and both can contain secrets.
     String text = properties.whole().property().value();
     if (secrets.isEmpty() && !SecretRule.hasSecretForm(text)) {
       return ordinary();

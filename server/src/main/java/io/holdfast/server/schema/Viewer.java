@@ -129,9 +129,10 @@ public final class Viewer {
   }
 
   /**
-   * Returns the entries that {@code cache} has for the layers, or empty if a needed one is missing.
-   * A layer is needed if the caller may read any of its keys. A layer that {@code admitted} rejects
-   * counts as not cached.
+   * Looks up each of the layers in {@code cache}, and returns the entries found. Returns empty if
+   * there is no entry for a layer in which the caller may read any key.
+   *
+   * @param admitted tests whether a layer's entry may be used; if not, it is treated as missing
    */
   <T> Optional<List<T>> cached(
       List<String> layers, Predicate<String> admitted, Function<String, Optional<T>> cache) {
@@ -166,19 +167,29 @@ public final class Viewer {
                         + finding.message()));
   }
 
-  /** Returns a warning if a write would prevent rolling a deployment back. */
+  /**
+   * Returns the warning that the application's previous version would not start after the checked
+   * write, so that its deployment could not be rolled back. Returns empty if the check found no
+   * such problem.
+   */
   public Optional<String> rollbackWarning() {
     return rollbackWarning;
   }
 
-  /** Returns the rollback warning, followed by notes on what the check has left out. */
+  /**
+   * Returns the messages to show with the result of a schema check: the {@link #rollbackWarning()},
+   * if any, followed by the {@link #omissions()}.
+   */
   public List<String> notes() {
     List<String> notes = omissions();
     rollbackWarning.ifPresent(warning -> notes.add(0, warning));
     return notes;
   }
 
-  /** Returns notes on what the check has left out, and why. */
+  /**
+   * Returns messages that name the layers that the schema check has skipped, either because the
+   * caller may not read them or because they are too large.
+   */
   public List<String> omissions() {
     List<String> notes = new ArrayList<>(0);
     if (!unreadable.isEmpty()) {

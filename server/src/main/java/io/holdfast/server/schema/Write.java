@@ -91,7 +91,7 @@ public record Write(List<Command.Put> puts, List<KeyRange> deletes) {
     return KeyRange.single(CompanionKey.owner(key).orElse(key));
   }
 
-  /** Whether its keys and values have at most 8 KiB. */
+  /** Whether the keys and values that this write puts total at most 8 KiB. */
   boolean isSmall() {
     long bytes = 0;
     for (Command.Put put : puts) {
@@ -119,9 +119,9 @@ public record Write(List<Command.Put> puts, List<KeyRange> deletes) {
   }
 
   /**
-   * Returns each key's new value, which is absent for a deletion.
-   *
-   * @return empty if the result depends on what is stored
+   * Returns a map from each written key to its new value, or to an empty value if the key is
+   * deleted. There is no map if the outcome cannot be known without reading the store, as for a
+   * range delete or a put with {@code ignoreValue}.
    */
   Optional<Map<Octets, Optional<StoredValue>>> byKey() {
     if (puts.stream().anyMatch(Command.Put::ignoreValue)
@@ -138,7 +138,8 @@ public record Write(List<Command.Put> puts, List<KeyRange> deletes) {
         .after(this)
         .values()
         .forEach((key, value) -> values.put(key, Optional.of(value)));
-    // If a content type is written without its key, the result depends on the stored value.
+    // A key's content type is stored in a separate key. If the write changes only the content type,
+    // the key keeps its stored value, which is not known here. Return empty in that case.
     return ranges().allMatch(key -> values.containsKey(Octets.of(key.start())))
         ? Optional.of(values)
         : Optional.empty();

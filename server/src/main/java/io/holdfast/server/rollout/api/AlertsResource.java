@@ -281,8 +281,9 @@ public class AlertsResource {
   }
 
   /**
-   * Returns the outcome, or throws the failure with the highest status, because Alertmanager
-   * retries only after a 5xx.
+   * Returns the response to Alertmanager's notification. If handling any alert has failed, throws
+   * the failure with the highest HTTP status instead. That prefers a 5xx, the only kind of status
+   * after which Alertmanager sends the notification again.
    */
   private AlertOutcome outcome() {
     if (!failures.isEmpty()) {

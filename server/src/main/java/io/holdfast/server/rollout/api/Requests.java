@@ -104,7 +104,10 @@ public final class Requests {
       @Schema(description = "Restart the instances, even if the rollout had no restarts.")
           boolean restart) {}
 
-  /** The request body for restarting the instances that wait for a restart. */
+  /**
+   * The request body for restarting the instances that still run with outdated values, and need a
+   * restart to load the stored ones.
+   */
   @Schema(requiredProperties = "layer", additionalProperties = Schema.False.class)
   public record RestartOptions(
       @Schema(description = "Selects the instances that read it, such as config/shop,prod/.")

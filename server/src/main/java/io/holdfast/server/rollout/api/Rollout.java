@@ -122,7 +122,10 @@ public record Rollout(
   @Schema(name = "DraftRejection")
   public record Rejection(String user, String message, @Schema(format = "date-time") String at) {}
 
-  /** Who has skipped the approval, and why. */
+  /**
+   * The user who published a draft without its required approval, as an emergency, and the reason
+   * that they gave.
+   */
   @Schema(name = "ApprovalSkip")
   public record Skip(String user, String reason) {}
 

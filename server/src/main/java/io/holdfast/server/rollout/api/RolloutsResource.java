@@ -47,7 +47,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 @Path("/rollouts")
 @RequestScoped
 public class RolloutsResource {
-  /** The response of a listing. */
+  /** The response that lists drafts and rollouts. */
   public record Rollouts(
       @Schema(
               description =

@@ -192,7 +192,10 @@ public final class ApprovalRules {
     return byApplication.overlapping(keys);
   }
 
-  /** Returns the protected properties that a document under this key could set. */
+  /**
+   * Returns what the approval rules protect, limited to the rules whose properties could be set by
+   * a document, such as a YAML file, stored under this key.
+   */
   List<ProtectedProperties> reachableFrom(Key key) {
     return near(KeyRange.single(key)).stream()
         .filter(one -> one.placeOf(key).filter(one::isReachableFrom).isPresent())

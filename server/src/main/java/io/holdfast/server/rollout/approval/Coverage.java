@@ -53,8 +53,12 @@ public final class Coverage {
   private Function<String, List<Change>> temporary = layer -> List.of();
 
   /**
-   * Creates an object to which no changes have been added yet. If {@code store} is empty, each
-   * changed key is checked on its own, without reading the application's other keys.
+   * Creates an empty search for the approval rules that cover some key changes. The changes are
+   * added afterwards, for example with {@link #addAll}.
+   *
+   * @param store reads the application's other keys; if empty, each changed key is checked on its
+   *     own
+   * @param readable tests whether the caller may read a key
    */
   public Coverage(ApprovalRules rules, Optional<RolloutReader> store, Predicate<Key> readable) {
     this.rules = rules;
@@ -169,7 +173,11 @@ public final class Coverage {
     return names;
   }
 
-  /** Returns the properties that one key sets with this value; none without a value. */
+  /**
+   * Returns the names of the properties that a key sets if it has this value, which may be a plain
+   * value or a document. Returns an empty set if {@code value} is empty, meaning that the key does
+   * not exist. {@code path} is the key without its layer's prefix.
+   */
   private static Set<String> namesAt(String path, Optional<Value> value, Dialect dialect) {
     return value.isEmpty()
         ? Set.of()
@@ -177,7 +185,14 @@ public final class Coverage {
             path, value.filter(one -> document(path, one.contentType()).isPresent()), dialect);
   }
 
-  /** Returns the properties that one key sets. Pass its value only if it is a document. */
+  /**
+   * Returns the names of the properties that one key sets, apart from those that a document sets
+   * only for some profiles.
+   *
+   * @param path the key without its layer's prefix
+   * @param value the key's value if it is a document such as a YAML file. Pass empty for a plain
+   *     key, whose path is the name of its only property
+   */
   private static Set<String> namesOf(String path, Optional<Value> value, Dialect dialect) {
     Set<String> names = new HashSet<>();
     if (value.isEmpty()) {

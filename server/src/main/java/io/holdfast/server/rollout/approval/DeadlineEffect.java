@@ -51,10 +51,12 @@ public final class DeadlineEffect {
   private static final int PENDING_MAX = 8;
 
   /**
-   * A temporary change that is not undone yet.
+   * A temporary change whose previous values have yet to be restored at its deadline.
    *
-   * @param restore maps the application's keys to what they would be after the deadline
-   * @param blocked tests whether the given keys would prevent restoring the previous values
+   * @param restore given the application's keys and values, returns them as they would be after the
+   *     deadline
+   * @param blocked given the application's keys and values, tests whether they were edited in a way
+   *     that prevents restoring the previous values
    */
   public record Pending(
       Rollout rollout,
@@ -229,9 +231,10 @@ public final class DeadlineEffect {
    */
   public static BiPredicate<String, List<String>> checkedProfiles(
       Rollout done, List<Change> restore, ApprovalRules rules) {
-    // The last argument would list the applications that a rule on a parent prefix, such as
-    // config/, protects. It can return none: all their profiles are protected, so all are
-    // validated, just as for an application that is not in this list.
+    // The lambda "root -> Set.of()" stands in for listing the applications under a prefix such as
+    // config/, which is needed only for a rule on that whole prefix. Leaving them out is harmless:
+    // such a rule protects all their profiles, so all must be validated, and that is also what
+    // happens for an application that is missing from "reached".
     List<ProtectedProfiles> reached =
         ProtectedProfiles.reading(done.place(), restore, rules, root -> Set.of()).stream()
             .filter(one -> changesAny(restore, one.layersOf(one.ownLists().stream())))

@@ -77,7 +77,10 @@ public final class DocumentWrite {
   private final Map<Key, Effects> effects = new LinkedHashMap<>();
   private final List<KeyRange> deletedRanges = new ArrayList<>();
 
-  /** Creates the check from the puts and deletes of a write, grouped by branch. */
+  /**
+   * Prepares the check of one write against the approval rules. {@code branches} has one list of
+   * puts and deletes for each branch (success or failure) of the transaction.
+   */
   public DocumentWrite(ApprovalRules rules, List<List<Operation>> branches) {
     this.rules = rules;
     branches.forEach(this::add);

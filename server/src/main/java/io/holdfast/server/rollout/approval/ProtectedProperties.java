@@ -185,9 +185,12 @@ record ProtectedProperties(
   }
 
   /**
-   * Returns the protected properties of a document.
+   * Returns the entries of a parsed document, such as a YAML file, that set a property which the
+   * approval rule protects.
    *
-   * @param overridden whether the protected profiles have their own value for a property
+   * @param place the key that holds the document
+   * @param overridden tests whether the protected profiles have their own value for a property, and
+   *     so do not inherit it from a document in the base layer
    */
   Set<Setting> settings(
       Place place,

@@ -123,13 +123,14 @@ public record Instance(
   }
 
   /**
-   * An instance's result for one rollout.
+   * What an instance reports about running with the changes of one rollout.
    *
-   * @param check the number of the last readiness check that it has run
-   * @param notReady names a health check that is down; empty if its library names none
-   * @param failure empty for none
+   * @param check the sequence number of the last readiness check that it has run
+   * @param notReady the name of a health check that is down; empty if its client library names none
+   * @param failure why the change has failed on this instance; empty if it has not
    * @param unaffected whether the change leaves all its properties as they are
-   * @param evidence the state of each changed property; empty if its library does not report that
+   * @param evidence the state of each changed property, such as applied or overridden; empty if its
+   *     client library does not report that
    */
   public record Trial(
       int check,

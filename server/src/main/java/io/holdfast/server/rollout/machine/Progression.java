@@ -198,8 +198,8 @@ public final class Progression {
   }
 
   /**
-   * Returns the end of a rollback's reason, which names the failed health check if the instance has
-   * reported it.
+   * Returns a suffix for the message that an instance is not ready: a colon and the name of its
+   * failed health check. Returns an empty string if the instance has not reported one.
    */
   private String whyNotReady(Instance instance) {
     return instance
@@ -226,9 +226,10 @@ public final class Progression {
   }
 
   /**
-   * Deselects instances and begins the stage again, so that their replacements run the change for
-   * the stage's full duration. If the stage has already deselected too many instances, returns the
-   * step from {@code ifTooOften} instead.
+   * Returns the step that removes the {@code leaving} instances from those selected to run the
+   * change, and begins the current stage again. Their replacements then run the change for the
+   * stage's full duration. If the stage has already lost too many instances, returns the step from
+   * {@code ifTooOften} instead.
    */
   private Step free(List<Instance> leaving, Supplier<Step> ifTooOften) {
     Run next = run.freeing(leaving.size());
@@ -292,8 +293,9 @@ public final class Progression {
   }
 
   /**
-   * Returns a wait while a selected instance has not sent its report, or a rollback once that
-   * report is overdue. Returns empty if all have reported.
+   * Checks that every instance selected to run the change has reported on it. Returns empty if all
+   * have. Otherwise returns the rollout's next step: to wait, or to roll back once the report
+   * timeout has passed.
    */
   private Optional<Step> awaitReports() {
     List<Instance> silent = silent();
@@ -381,8 +383,9 @@ public final class Progression {
             .filter(one -> rank(one) > run.places().replacedUpTo())
             .findFirst();
     List<Instance> unaffected = those(trying, one -> has(one, Instance.Trial::unaffected));
-    // In a rollout with --restart, an instance keeps the changed values that it started with. So
-    // only one that the change does not affect can be swapped out.
+    // Roll back if no instance can be swapped. In a rollout with --restart, an instance keeps the
+    // changed values that it started with, even if it is deselected. So only an instance that the
+    // change does not affect can be swapped for another.
     if (another.isEmpty() || (restarts() && unaffected.isEmpty())) {
       return rollBack(ifNoOther);
     }
@@ -496,7 +499,12 @@ public final class Progression {
     return new Step.RollBack(inStage(reason), findings());
   }
 
-  /** Returns a rollback whose reason names or quotes instances, with a summary that does not. */
+  /**
+   * Returns a step that rolls the rollout back because of the {@code involved} instances.
+   *
+   * @param reason the full message, which may name those instances or quote their reports
+   * @param summary the message without such details, for users who may not see them
+   */
   private Step rollBack(String reason, String summary, List<Instance> involved) {
     List<String> applications = involved.stream().map(Instance::application).distinct().toList();
     Findings.Failure failure =

@@ -179,9 +179,9 @@ public final class Restarts {
           turn.futile()
               + " restarts in a row brought up no instance with the change; check the instances' logs");
     }
-    // turn.futile() counts consecutive restarts without progress. At FUTILE_MAX the rollout is
-    // rolled back (see above). The rollback may have to restart instances too, so give up for good
-    // only at twice that number.
+    // turn.futile() counts consecutive restarts that brought no progress. During the stages,
+    // FUTILE_MAX of them roll the rollout back. The rollback may have to restart instances too, and
+    // the count continues, so those restarts are given up only at twice that number.
     if (turn.futile() >= 2 * RestartOrder.FUTILE_MAX) {
       return fail("the instances keep declining to exit; check their connection to the store");
     }
@@ -199,8 +199,9 @@ public final class Restarts {
     if (obstacle.isEmpty() && elapsed.unchangedMillis() < CHECK_VALID_MILLIS) {
       return exit(instance);
     }
-    // If an instance is missing, the restart waits for it until the start timeout. Allow extra time
-    // in that case, so that a readiness check can still run after that wait.
+    // Time out if something still prevents the next restart. If an instance has disappeared, the
+    // restart first waits for it to return, for up to the start timeout. Allow extra time in that
+    // case, so that the remaining instances can still answer a readiness check afterwards.
     if (overdue
         && obstacle.isPresent()
         && !isCanaryStarting()
@@ -222,7 +223,12 @@ public final class Restarts {
         .or(() -> group.stream().filter(Instance::stopping).findFirst());
   }
 
-  /** Returns what the exit of an instance must wait for, if anything. */
+  /**
+   * Returns what must happen before the instance {@code next} may be asked to exit, as text that
+   * can follow "waiting for", such as "shop-2 to start". Returns empty if it may be asked now.
+   *
+   * @param naming returns the text by which to refer to an instance
+   */
   private Optional<String> obstacle(Instance next, Function<Instance, String> naming) {
     Optional<String> pending =
         changing()
@@ -252,16 +258,18 @@ public final class Restarts {
   }
 
   /**
-   * Whether to keep waiting for a missing instance. A crash looks like a scale-down until the
-   * instance returns.
+   * Whether fewer instances are running than when the rollout began, and restarts should still wait
+   * for the missing one. It may have crashed and be coming back, or have been scaled down for good,
+   * and the two look the same. So the wait ends after the start timeout plus {@code extraMillis}.
    */
   private boolean isMissingOne(long extraMillis) {
     return run.absent(eligible) > 0 && elapsed.absentMillis() < timeoutMillis() + extraMillis;
   }
 
   /**
-   * Whether an instance that is selected for the rollout is still starting. The restart does not
-   * time out meanwhile, because the stage's start timeout gives a better error message.
+   * Whether an instance that is selected for the rollout is still starting. While it is, the
+   * current restart is not failed as timed out. The stage has its own timeout for a starting
+   * instance, which gives a better error message.
    */
   private boolean isCanaryStarting() {
     return isInStages()
@@ -286,8 +294,9 @@ public final class Restarts {
     List<Instance> added = those(group, one -> canExit(one) && !known.contains(one.id()));
 
     Optional<Instance> replacement = order.replacement(exit.instance(), known);
-    // Wait until the application has as many instances with these profiles as before the exit.
-    // Until then, a new instance may be the replacement of some other instance that stopped.
+    // Consider the restart complete only when as many instances with this application and these
+    // profiles are running as before one was asked to exit. Until then, a new instance may be the
+    // replacement of some other instance that stopped.
     boolean complete = Instance.countStaying(group) >= exit.groupSize();
     if (replacement.isPresent() && (complete || overdue)) {
       boolean futile =

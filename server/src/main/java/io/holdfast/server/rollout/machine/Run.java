@@ -74,23 +74,26 @@ public record Run(
   }
 
   /**
-   * Counts of the instances in the current stage, which limit how many may be selected and
-   * replaced.
+   * Instance counts for the current stage of a rollout. They limit how many instances the stage may
+   * select to run the change, and how often it may replace them.
    *
    * @param limit how many starting instances may join; 0 unless the rollout has restarts
    * @param instancesAtStart how many instances ran when the rollout began
    * @param peak the highest number of instances that were selected at once, updated only when one
    *     is deselected
-   * @param freed how many were deselected
-   * @param replacedUpTo instances are selected in a fixed order, and one that overrides the change
-   *     is swapped for a later one. This is the position of the last such substitute in that order
+   * @param freed how many instances were deselected
+   * @param replacedUpTo the position, in the fixed order in which instances are selected, of the
+   *     last substitute. A substitute is selected when an instance cannot test the change, for
+   *     example because it overrides the property. The next substitute must come later in that
+   *     order
    */
   public record Places(int limit, int instancesAtStart, int peak, int freed, long replacedUpTo) {
     public static final Places NONE = new Places(0, 0, 0, 0, Long.MIN_VALUE);
 
     /**
-     * Whether so many selected instances have stopped during this stage that the change is probably
-     * at fault. The limit allows each to be replaced twice, for example by two deployments.
+     * Whether so many of the instances selected to run the change have stopped during this stage
+     * that the change is probably the cause. Some stops are normal, so the limit lets every
+     * selected instance be replaced twice, for example by two unrelated deployments.
      */
     boolean areFreedTooOften() {
       return freed > 2 * peak + 1;

@@ -24,10 +24,13 @@ public record Stage(String selector, long bakeMillis) {
   private static final Pattern LABEL = Pattern.compile("[^,+=@\\s]+=[^,+=@\\s]+");
 
   /**
-   * Parses a list such as {@code 1,zone=a,50%@10m,100%}; none for a blank text.
+   * Parses a comma-separated list of rollout stages, such as {@code 1,zone=a,50%@10m,100%}. Each
+   * item selects instances by count, label or percentage, and may end in an at sign and a bake
+   * time: how long they run with the change before the next stage. A blank text gives an empty
+   * list.
    *
-   * @param bakeMillis for the stages without their own
-   * @throws StoreException INVALID_ROLLOUT
+   * @param bakeMillis the bake time of the stages that specify none
+   * @throws StoreException INVALID_ROLLOUT if the text is invalid
    */
   public static List<Stage> parse(String text, long bakeMillis) {
     if (text.isBlank()) {

@@ -34,8 +34,10 @@ public sealed interface Step {
   record Dequeue(Run run) implements Step {}
 
   /**
-   * Stops restarting instances for a completed or rolled-back rollout. {@code failure} is empty if
-   * no instance is left to restart.
+   * Ends the instance restarts that follow a completed or rolled-back rollout.
+   *
+   * @param failure why the restarts were given up; empty if they ended because no instance is left
+   *     to restart
    */
   record EndRestarts(String failure) implements Step {}
 

@@ -84,8 +84,11 @@ final class Tally {
   }
 
   /**
-   * Whether another instance with the same layers has applied a property without listing it. A
-   * report that is too large leaves out applied properties first.
+   * Whether some instance must have applied a property although its report does not list it. A
+   * report that is too large drops the applied properties first. So if such a report lacks the
+   * property, and comes from an instance with the same layers as {@code knowing}, it was applied.
+   *
+   * @param knowing an instance whose report does list the property
    */
   private boolean isOmittedAsApplied(String property, Instance knowing) {
     return abridged.getOrDefault(knowing.prefixes(), List.of()).stream()
@@ -97,8 +100,9 @@ final class Tally {
   }
 
   /**
-   * Returns how many properties are in the given state although no report names them. A report that
-   * is too large only counts some properties.
+   * Returns how many changed properties have the given state but appear by name in no instance's
+   * report. An instance whose report would be too large leaves out some names, and sends only their
+   * number.
    */
   private int unnamed(State state) {
     return byLayers.values().stream()

@@ -42,10 +42,14 @@ public record Turn(
   }
 
   /**
-   * The leader's request that an instance exit.
+   * The leader's request that an application instance exit, so that it is restarted.
    *
-   * @param check the number of the readiness check that preceded it
-   * @param groupSize how many instances had the same application and profiles then
+   * @param instance the instance's ID
+   * @param name the instance's name, for messages
+   * @param consent the token from the instance's answer to the readiness check, which the request
+   *     must quote
+   * @param check the sequence number of the readiness check that preceded the request
+   * @param groupSize how many instances had the same application and profiles at that time
    * @param repeated whether the instance is itself a replacement that has not become ready
    */
   public record Exit(

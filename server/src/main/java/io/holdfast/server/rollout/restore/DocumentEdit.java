@@ -34,7 +34,9 @@ record DocumentEdit(
   private static final CharMatcher SEPARATOR = CharMatcher.anyOf(":= ");
 
   /**
-   * Returns the new text, or empty if no way of editing changes exactly the restored properties.
+   * Returns the document's text with the properties in {@code restored} set back to their previous
+   * values. It first tries to undo the line edits, and then to replace the values in place. Returns
+   * empty if neither attempt restores exactly those properties and leaves all others unchanged.
    */
   Optional<Octets> result(Function<Octets, Optional<DocumentVersion>> parser) {
     return Stream.<Supplier<List<String>>>of(this::withLinesReverted, this::withValuesReplaced)
@@ -93,6 +95,12 @@ record DocumentEdit(
    * Returns the line index in the stored text at which to put back lines that the temporary change
    * had replaced or deleted. It prefers the position of a replacement line that is now being
    * removed. Otherwise it uses the position next to a neighboring line that still exists.
+   *
+   * @param inNow for each line that the temporary change left in the document, its index in the
+   *     stored text, or -1 if it is no longer there
+   * @param start the index in {@code inNow} of the first replacement line
+   * @param end the index in {@code inNow} after the last replacement line
+   * @param removed the indexes of the stored lines that are being removed
    */
   private static Optional<Integer> placeOf(int[] inNow, int start, int end, Set<Integer> removed) {
     int afterPrevious = start == 0 ? 0 : inNow[start - 1] + 1;
@@ -118,15 +126,17 @@ record DocumentEdit(
   }
 
   /**
-   * Returns the stored lines with the previous values substituted in place. This works for lines
-   * that were reformatted, or that also hold other properties.
+   * Returns the document's current lines, with the value of each property to restore replaced by
+   * the one it had before the temporary change. Only the value's text is edited, so this also works
+   * for a line that was reformatted since, or that holds several properties.
    */
   private List<String> withValuesReplaced() {
     List<String> lines = new ArrayList<>(now.lines());
     Set<Property> added = Sets.filter(restored, one -> before.entriesOf(one).isEmpty());
     restored.stream()
         .filter(one -> now.entriesOf(one).size() == 1 && before.entriesOf(one).size() == 1)
-        // Replace from right to left, so that the other columns stay valid.
+        // A line can hold several values. Replace them from right to left, so that one replacement
+        // does not shift the columns of those still to be replaced.
         .sorted(Comparator.comparingInt(one -> -now.entriesOf(one).get(0).position().column()))
         .forEach(one -> replace(lines, now.entriesOf(one).get(0), before.entriesOf(one).get(0)));
     return edited(lines, Map.of(), now.linesOf(added));

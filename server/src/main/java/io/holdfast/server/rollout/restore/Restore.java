@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What the deadline of a published temporary change would do at one revision of the store. */
+/**
+ * The plan for undoing a published temporary change at its deadline, computed at one revision of
+ * the store. For each key that the change wrote, it says how the previous value is restored.
+ */
 public record Restore(Map<Key, KeyRestore> keys) {
   private static final int VERSIONS_MAX = 100;
   private static final int VERSION_BYTES_MAX = 4 << 20;
@@ -105,7 +108,10 @@ public record Restore(Map<Key, KeyRestore> keys) {
     return keys.values().stream().anyMatch(one -> one.blocked() || one.write().isPresent());
   }
 
-  /** Returns why the restore cannot be written, or empty if it can. */
+  /**
+   * Returns a message if the temporary change cannot be undone automatically, because one of its
+   * documents has since been edited in a way that prevents it. Returns empty otherwise.
+   */
   public Optional<String> obstacle() {
     return keys.entrySet().stream()
         .filter(one -> one.getValue().blocked())

@@ -214,7 +214,10 @@ public final class AlertUseCases {
                     !runs.isEmpty() && one.ignoredBy().containsAll(runs)));
   }
 
-  /** Lists the alerts that concern a layer and have a name. An empty layer or name matches all. */
+  /**
+   * Lists the firing alerts that the caller may see, filtered by the layer that they concern and by
+   * the alert's name. An empty {@code layer} or {@code name} turns that filter off.
+   */
   public CompletionStage<Response<List<Listed>>> list(Requester who, String layer, String name) {
     return steps.read(
         steps.workerOf(who),

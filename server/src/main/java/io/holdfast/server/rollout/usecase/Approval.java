@@ -48,8 +48,8 @@ record Approval(
   }
 
   /**
-   * Returns the revision of the rules. A write that relies on this approval must fail if a rule is
-   * newer.
+   * Returns the store revision at which the approval rules were read. A write that relies on this
+   * object must fail if a rule was added or changed after that revision.
    */
   long rulesRevision() {
     return all.revision();

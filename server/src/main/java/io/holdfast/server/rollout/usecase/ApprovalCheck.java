@@ -137,8 +137,9 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   /**
-   * Adds to a preview every reserved key that the write touches and every approval rule that covers
-   * it. A real write would fail with only the first.
+   * Runs this check for a dry run. Adds a finding to {@code preview} for every written key that is
+   * reserved for storing rollouts, and for every approval rule that covers the write. A real write
+   * would stop at the first such problem.
    */
   private CompletionStage<Void> preview(
       WriteRequest request,
@@ -379,8 +380,9 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   /**
-   * Adds the puts and deletes of each transaction branch to {@code all}. It skips root's puts that
-   * keep both value and lease, which only re-encrypt a key.
+   * Adds one list to {@code all} with the puts and deletes of this transaction branch, and one for
+   * each nested branch. If the caller is the root user, puts that keep both the value and the lease
+   * are skipped, because they only re-encrypt a key.
    */
   private static void collect(List<Operation> branch, boolean root, List<List<Operation>> all) {
     List<Operation> own = new ArrayList<>();

@@ -66,7 +66,11 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
         steps.effects().get(), view, rollout.place(), changes, approval.rules(), approval.all());
   }
 
-  /** Returns digests of the property changes that the draft would make now, encoded for storing. */
+  /**
+   * Returns a serialized {@link RecordedEffect}: hashes of the property changes that the draft
+   * would make if it were published now. It is stored, to detect later that the draft's effect has
+   * changed.
+   */
   byte[] record(Rollout rollout, Approval approval) {
     return effect(rollout, approval).record().toBytes();
   }
@@ -85,8 +89,11 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Compares the property changes that a draft makes now with those recorded under {@code key}.
-   * Earlier releases recorded none; the changes are then computed as of the draft's creation.
+   * Checks whether a draft still makes the property changes whose digests are stored under
+   * {@code key}. A draft from an earlier Holdfast release has no such key. It is then compared with
+   * the changes that it would have made at the revision at which it was created.
+   *
+   * @param interference a pending write and other rollouts to take into account
    */
   private Verdict compare(Rollout rollout, Approval approval, Key key, Interference interference) {
     if (approval.rules().isEmpty()) {

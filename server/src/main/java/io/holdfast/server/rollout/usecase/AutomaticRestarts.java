@@ -80,12 +80,13 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Checks that a rollout with restarts may start, and returns its initial progress. It is queued
-   * if another rollout restarts the same instances. Conditions are added to the transaction, so
-   * that it fails if another rollout begins its restarts first.
+   * Checks that a rollout that restarts instances may start, and returns its initial progress. The
+   * rollout starts as queued if another one is restarting the same instances. Conditions are added
+   * to the transaction, so that the start fails if another rollout begins its restarts first.
    *
-   * @param behindItself whether the restarts from an earlier start of the same draft are still
-   *     going on
+   * @param eligible the running instances that can take part in the rollout
+   * @param behindItself whether the same draft was started before, and the restarts of that attempt
+   *     are still going on; the rollout is then queued too
    */
   Run admit(
       Rollout started, List<Instance> eligible, boolean behindItself, Transaction transaction) {
@@ -172,9 +173,11 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns why a rollout restarts instances: to advance its stages, to give them the stored
-   * values, or not at all. A completed rollout without stages restarts none if its {@code reason}
-   * is set, because that field then says why its restarts were stopped.
+   * Returns the purpose of a rollout's restarts in its current state. A rollout in progress
+   * restarts instances to advance its stages. After a rollback, or after completing without stages,
+   * it restarts them so that they load the stored values. In the latter case, a non-empty
+   * {@code reason} in the rollout means that the restarts were stopped, and the result is
+   * {@code NONE}.
    */
   static Restarts.Purpose purposeOf(Rollout rollout) {
     return switch (rollout.state()) {

@@ -51,7 +51,13 @@ final class AwaitedRestarts {
     }
   }
 
-  /** The reports of the instances that read a set of layers, which are read when first needed. */
+  /**
+   * The instances that read one set of layers. Their status reports are loaded on first use.
+   *
+   * @param scope identifies the set of layers
+   * @param reporting supplies all those instances
+   * @param needingRestart supplies the ones that need a restart
+   */
   private record Environment(
       String scope, Supplier<List<Instance>> reporting, Supplier<List<Outdated>> needingRestart) {}
 
@@ -120,8 +126,9 @@ final class AwaitedRestarts {
   }
 
   /**
-   * Adds to a completed rollout's status the instances of its layers that need a restart, and the
-   * number of those whose reports do not show yet whether they do.
+   * Adds two things to a completed rollout's status: the names of the instances that need a restart
+   * to get the stored values, and the number of instances for which that is not known yet. The
+   * status of any other rollout is returned unchanged.
    */
   Status addTo(Status status, Permissions permissions) {
     Rollout rollout = status.rollout();
@@ -188,9 +195,10 @@ final class AwaitedRestarts {
   }
 
   /**
-   * Returns the instances that need a restart because of this rollout's own changes. If the changes
-   * are too large to read for a list, it returns all that were running when the rollout was
-   * published.
+   * Narrows {@code reported}, the instances that need a restart, to those that need it because of a
+   * property that this rollout changed. A large draft, which is stored in several keys, is too
+   * costly to read when rollouts are listed. For one of those, all instances in {@code reported}
+   * that were running when the rollout was published are returned.
    */
   private List<Outdated> causedBy(Rollout rollout, List<Outdated> reported) {
     Set<List<String>> earlier =

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * on the thread that applies Raft entries, and any thread may read them.
  */
 final class ChangeNotifier implements AppliedListener {
-  /** Counts the changes of the keys with some prefixes. */
+  /** Counts in {@code changes} the writes to keys that start with one of the {@code prefixes}. */
   record Counter(List<String> prefixes, AtomicLong changes) {
     Counter(List<String> prefixes) {
       this(prefixes, new AtomicLong());

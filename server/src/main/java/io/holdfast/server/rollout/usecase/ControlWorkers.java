@@ -25,7 +25,10 @@ import java.util.function.Supplier;
 final class ControlWorkers {
   private static final long SMALL_STEPS = 1 << 20;
 
-  /** Thrown by work that has read more than its thread allows. */
+  /**
+   * Aborts a task that has exceeded the work limit of the thread for small tasks, so that it can be
+   * run again on the thread for large ones.
+   */
   private static final class TooLarge extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -59,7 +59,8 @@ record Controls(StepRunner steps) {
     }
     List<Change> changes = reader.changes(draft.draft());
     permissions.checkChanges(changes);
-    // Compute the affected applications, which a draft from an earlier release does not record.
+    // Work out which applications the draft affects. A draft that was created by an earlier
+    // Holdfast release does not store that.
     draft = reader.withUsers(WideDrafts.withReach(reader, who, draft, changes));
     requireNotRejected(draft);
     Run run = Run.of(steps.newId(), stages, reportMillis, optionsOf(reader, draft, stages, wanted));
@@ -114,8 +115,9 @@ record Controls(StepRunner steps) {
   }
 
   /**
-   * Returns the options with which a draft is started. A revert that is published at once keeps the
-   * restart options that it was created with.
+   * Returns the options, such as whether to restart instances, with which a draft is started.
+   * Normally they are derived from {@code wanted}. The exception is a revert that was created with
+   * restarts and is started without stages: it keeps the options that it was created with.
    */
   private Run.Options optionsOf(
       RolloutReader reader, Rollout draft, List<Stage> stages, Run.Options wanted) {
@@ -125,9 +127,12 @@ record Controls(StepRunner steps) {
   }
 
   /**
-   * Returns whether a draft's approval is valid or not needed, and which layers were read to decide
-   * that. Throws ROLLOUT_STATE if the draft and a rollout in progress would alter each other's
-   * approved property changes.
+   * Decides whether a draft may start as far as approval is concerned. In the result,
+   * {@code same()} is true if the draft needs no approval or has a valid one, and {@code layers()}
+   * holds the key ranges that were read to decide that.
+   *
+   * <p>Throws ROLLOUT_STATE if running the draft together with a rollout in progress would make
+   * either of them change other property values than its approver saw.
    */
   private Verdict verdictOn(Requester who, Rollout draft, Approval approval, List<Stage> stages) {
     Permissions permissions = steps.permissions(who.caller());
@@ -420,8 +425,8 @@ record Controls(StepRunner steps) {
               ? "revert it instead"
               : "there is nothing to abort");
     }
-    // An abort stores no summary of the instances' reports, so that it need not wait for them to be
-    // read.
+    // Unlike an automatic rollback, an abort does not record what the instances have reported about
+    // the change. Reading their status reports would delay the abort.
     return steps.rollBack(
         reader,
         permissions.elevated(false),

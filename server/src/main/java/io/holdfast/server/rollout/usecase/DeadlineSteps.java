@@ -81,8 +81,8 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
         .storeParts(revert.draft().id(), parts)
         .markCompleted(revert.draft());
     transaction.store(restarting.afterWrite(revert, transaction), 0);
-    // Name the revert in the deadline's detail text, because the revert's status shows whether the
-    // instances have the previous values yet.
+    // The previous values are restored by a new rollout, "revert". Name it in the text shown with
+    // the temporary change, because its status tells whether the instances have those values yet.
     String detail = "see " + revert.title() + (left.isEmpty() ? "" : "; " + left);
     Rollout restored = moved(done, Deadline.State.RESTORED, detail);
     transaction.store(restored, stored.modRevision());

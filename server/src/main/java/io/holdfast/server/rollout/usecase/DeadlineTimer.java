@@ -52,7 +52,11 @@ public final class DeadlineTimer {
         .toList();
   }
 
-  /** Adds the gauge that shows a failing restore to monitoring. */
+  /**
+   * Adds the gauge {@code holdfast_deadlines_overdue}: the number of temporary changes that are
+   * past their deadline but not undone yet. It lets monitoring detect that undoing one keeps
+   * failing.
+   */
   public void addTo(MetricFamilies families) {
     families.gauge(
         "holdfast_deadlines_overdue",

@@ -117,7 +117,12 @@ record Drafts(StepRunner steps) {
     return steps.ifValid(who, new Transaction(reader).changeAll(changes).build(), step);
   }
 
-  /** Deletes the ended rollouts that must make room for a new record. */
+  /**
+   * Adds to the transaction the deletion of old, ended rollouts, so that storing the rollout
+   * {@code added} stays within the retention limits.
+   *
+   * @param rewritten the names of records that the transaction already writes, which are left alone
+   */
   void expire(
       RolloutReader reader,
       Permissions permissions,

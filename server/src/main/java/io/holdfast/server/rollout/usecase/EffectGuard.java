@@ -58,8 +58,12 @@ final class EffectGuard implements WriteCheck {
   private record Pause(long endNanos, CompletableFuture<Void> ended) {}
 
   /**
-   * The result of checking a write: the rollout that it would alter, with the rollback to perform
-   * first, or else the precondition under which the write may proceed.
+   * The result of checking whether a write would alter the approved property changes of a rollout
+   * in progress.
+   *
+   * @param altered the rollout that the write would alter; empty if there is none
+   * @param rollBack rolls that rollout back, which must happen before the write
+   * @param read the precondition that the keys read for this check are unchanged
    */
   private record Decision(
       Optional<Rollout> altered, StepRunner.Attempt<Rollout> rollBack, Precondition read) {}
@@ -195,9 +199,10 @@ final class EffectGuard implements WriteCheck {
     }
 
     /**
-     * Proposes the write. Completes with empty if the keys in {@code read} have changed, so that
-     * the write must be checked again. If a precondition that the request came with has failed, the
-     * stage fails instead.
+     * Passes the write on, on condition that the keys that this check has read are unchanged, which
+     * {@code read} expresses. Completes with empty if they have changed, so that the write must be
+     * checked again. If a precondition that the request came with has failed, the returned stage
+     * fails instead.
      */
     private CompletionStage<Optional<Response<CommandResult>>> propose(Precondition read) {
       return next.proceed(request.onlyIf(read))
@@ -271,8 +276,9 @@ final class EffectGuard implements WriteCheck {
     }
 
     /**
-     * Refuses a write now that would be refused when it is applied, so that it causes no needless
-     * rollback.
+     * Throws early for an operation that is bound to fail when it is applied: a put with an unknown
+     * lease, or a read at a future or compacted revision. Otherwise a rollout could be rolled back
+     * for a write that never happens.
      */
     private void requireApplicable(Operation one, long revision) {
       if (one instanceof Command.Put put && put.leaseId() != 0 && !lessor.exists(put.leaseId())) {
@@ -329,9 +335,10 @@ final class EffectGuard implements WriteCheck {
     }
 
     /**
-     * Logs that the write has caused a rollback, and delays the write so that instances can drop
-     * the draft's values. A lease revocation is not delayed, because the lease's ID could be
-     * granted again meanwhile.
+     * Logs that the write has caused this rollout to be rolled back, and returns a stage that
+     * completes when the write may continue. The delay gives instances time to stop using the
+     * rollout's values. If the write is a lease revocation, there is no delay: a new lease could be
+     * granted with the same ID meanwhile, and would be revoked instead.
      */
     private CompletionStage<Void> rolledBack(Rollout rollout) {
       LOGGER.log(

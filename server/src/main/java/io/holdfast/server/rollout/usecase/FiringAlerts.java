@@ -31,8 +31,8 @@ record FiringAlerts(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns the alerts stored under the wanted keys of some ranges. Each value is read only when
-   * the stream reaches it.
+   * Returns the alerts stored in the given key ranges, one element for each key that {@code wanted}
+   * accepts. A key's value is read only when the stream reaches it.
    */
   Stream<LayerAlerts> in(List<KeyRange> ranges, Predicate<Key> wanted) {
     return ranges.stream()
@@ -61,8 +61,10 @@ record FiringAlerts(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Refuses to start a staged rollout while an alert is firing. An alert that arrives concurrently
-   * is stored before it aborts anything, so it either fails this transaction or finds the rollout
+   * Refuses to start a staged rollout while an alert for its application is firing.
+   *
+   * <p>An alert that arrives concurrently is not missed. If it is stored first, a condition that
+   * this method adds to the start's transaction fails. If it is stored later, it finds the rollout
    * in progress and aborts it.
    *
    * @param ignore whether to start despite the firing alerts, which then do not abort this rollout

@@ -35,8 +35,8 @@ import java.util.concurrent.CompletionStage;
  */
 final class Joins {
   /**
-   * The maximum number of attempts. Each failed one means that another member has selected an
-   * instance.
+   * How often to try to add a starting instance to a rollout. An attempt fails if another cluster
+   * member has concurrently added a different instance, which changes the rollout's record.
    */
   private static final int ATTEMPTS_MAX = 1_000;
 

@@ -40,9 +40,10 @@ import java.util.stream.Collectors;
  */
 record LayerOrder(RolloutReader reader, Permissions permissions, ApplicationKeys target) {
   /**
-   * The changes that restore the properties from before a rollout.
+   * The key changes that revert a rollout, so that its properties get their earlier values back.
    *
-   * @param objections the reasons why they may fail to do so; each names its keys
+   * @param objections messages that say why these changes might not restore all earlier values,
+   *     each naming the keys concerned; empty if there is no such doubt
    */
   record Revert(List<Change> changes, List<String> objections) {}
 
@@ -104,9 +105,10 @@ record LayerOrder(RolloutReader reader, Permissions permissions, ApplicationKeys
               pair(overlaps.get(0))
                   + ", and the history that shows which one won is compacted; force the revert to let the former win"));
     }
-    // Among keys that set one property, the newest wins. To restore the earlier winner, give each
-    // key its revision from before the rollout if it will have the same value as then. That
-    // includes keys that were only rewritten since, as by re-encryption.
+    // If several keys set one property, the one with the highest revision wins, so the revert must
+    // also restore their order. For each key that will have the same value as before the rollout,
+    // use its revision from that time as its place in the order. That also covers keys that have
+    // only been rewritten with the same value since, as by re-encryption.
     past.get()
         .forEach(
             (key, then) ->

@@ -87,8 +87,9 @@ record Permissions(AuthState auth, Caller caller) {
   }
 
   /**
-   * Whether the caller is a rollout's author, or has any permission on an application that it
-   * changes. If not, they cannot see it, so its full record need not be read.
+   * Whether the caller may know that a rollout exists: they are its author, or have some permission
+   * on an application that it changes. This needs only the rollout's summary, so that the full
+   * record of a rollout that they cannot see need not be read.
    */
   boolean mayKnow(Summary record) {
     return is(record.author()) || record.reach().owners().stream().anyMatch(this::mayKnow);
@@ -132,7 +133,8 @@ record Permissions(AuthState auth, Caller caller) {
     if (known.size() == all.size()) {
       return rollout;
     }
-    // The reason can name the instances and keys of any of the rollout's applications.
+    // Hide the stored reason, such as why the rollout was rolled back. It can name instances and
+    // keys of applications that the caller may not read.
     String reason =
         rollout.reason().isEmpty() ? "" : "only those who may read all its layers see the reason";
     return rollout
@@ -257,8 +259,11 @@ record Permissions(AuthState auth, Caller caller) {
   }
 
   /**
-   * Like {@link #elevated(boolean)}, but keeps the request's message and its link to the client, so
-   * that the work stops if the client disconnects.
+   * Returns a copy of {@code who} with the root role added, so that it may write the reserved keys
+   * that store rollouts. Unlike {@link #elevated(boolean)}, it keeps the request's message for the
+   * history, and its work still stops if the client disconnects.
+   *
+   * @param override whether the write may also violate schemas
    */
   Requester elevated(Requester who, boolean override) {
     if (caller instanceof Caller.SignedIn known) {

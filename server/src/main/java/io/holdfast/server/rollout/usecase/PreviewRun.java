@@ -96,8 +96,9 @@ final class PreviewRun {
   }
 
   /**
-   * Computes the property changes and runs the checks of drafts. {@link #passChain} runs the write
-   * checks afterwards. Must run inside {@code ClientWork}.
+   * Runs the first half of a preview: computes which properties would change, and validates the
+   * changes and any draft. The second half is {@link #passChain}, which runs the checks that every
+   * write goes through. Must be called from a task of {@code ClientWork}.
    */
   PreviewRun prepare(RolloutReader reader, PlanService plans) {
     storeRevision = reader.revision();
@@ -138,8 +139,8 @@ final class PreviewRun {
     List<Change> readable = readable(valid);
     checkMembers(preview);
     Map<Key, RolloutReader.Held> known = new HashMap<>();
-    // Cache small values, because both the previewed transaction and the response's list of writes
-    // need them.
+    // Each key's stored value is needed twice: to build the previewed transaction, and to list the
+    // key in the response. Cache small values, so that they are read only once.
     Function<Key, RolloutReader.Held> held =
         key -> {
           RolloutReader.Held found = known.containsKey(key) ? known.get(key) : reader.held(key);

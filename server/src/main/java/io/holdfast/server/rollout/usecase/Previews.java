@@ -18,9 +18,15 @@ import java.util.concurrent.CompletionStage;
 /** Reports what a write, a new draft or the start of a stored one would do (docs/adr/0078). */
 public final class Previews {
   /**
-   * What to preview; see previews.proto.
+   * The changes to preview, as sent in the {@code PreviewRequest} of previews.proto.
    *
+   * @param assumed transactions to treat as already written; nothing is reported about them
+   * @param revisions the transactions to preview, in order
+   * @param draft if present, each of those transactions is checked as the creation of this draft
    * @param storedDraft the name of a stored draft to preview instead of the revisions, or empty
+   * @param usage if a preview is split into several requests, how much of each quota the earlier
+   *     ones would use
+   * @param sizeBytes the size of the encoded request
    */
   public record Request(
       List<List<Change>> assumed,

@@ -80,9 +80,10 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
         review(active ? rollout.with(all.findings(rollout, EVIDENCE_MAX)) : rollout, approval);
     return new Status(
         review.rollout(),
-        // Give a possible approver the ID to approve with, which can include a digest of the
-        // property changes. An ended rollout keeps its plain draft ID, because a client that waits
-        // for the end compares it with the ID at the start.
+        // A caller who may approve gets the ID to send with the approval: the draft's ID, possibly
+        // followed by a digest of its property changes. For an ended rollout that needs no
+        // approval, return the plain draft ID. A client that waits for the rollout to end compares
+        // this ID with the one it got at the start.
         review.mayApprove() && (review.needsApproval() || !rollout.hasEnded())
             ? approval.effects().reviewId(rollout, approval, permissions)
             : review.draftId(),
@@ -143,8 +144,11 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
 
   /**
    * Returns a rollout's status, including whether it needs approval and whether the caller may give
-   * it. An approval that other writes have invalidated is not shown. For a rollout that cannot be
-   * started, pass an {@code approval} with an empty list of changes.
+   * it. If other writes have altered the draft's effect since it was approved, it is shown as not
+   * approved.
+   *
+   * @param approval the approval rules that cover the draft's changes; for a rollout that cannot be
+   *     started, pass one that was computed for an empty list of changes
    */
   private Status review(Rollout rollout, Approval approval) {
     boolean outdated = approval.isOutdated(rollout);
@@ -161,8 +165,12 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   }
 
   /**
-   * Lists the rollouts of a target, or of all targets if it is empty. It takes them from each set
-   * of changed layers in turn, so that one with many drafts does not push the others off the list.
+   * Lists the rollouts of a target prefix such as {@code config/shop/}, or all rollouts if
+   * {@code target} is empty. The list's size is limited. So rollouts are grouped by the layers that
+   * they change and picked round-robin, and many drafts for {@code dev} cannot crowd out those for
+   * {@code prod}.
+   *
+   * @param review whether to also find out which need approval, and which the caller may approve
    */
   List<Status> list(String target, boolean review) {
     return target.isEmpty()
@@ -274,7 +282,10 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     return new DraftPlan(plan.withNotes(notes), idToApprove);
   }
 
-  /** Returns the draft's note if the caller may read all changed layers, as it names their keys. */
+  /**
+   * Returns the note stored with a draft, as a list of at most one text. The note can name keys of
+   * the changed layers, so it is left out unless the caller may read all of those layers.
+   */
   private List<String> noteOf(Rollout rollout) {
     boolean readable =
         rollout.draft().layers().stream()

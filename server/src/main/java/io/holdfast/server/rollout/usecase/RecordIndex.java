@@ -51,7 +51,10 @@ final class RecordIndex implements AppliedListener {
   /** The number of changes to records. It stays 0 for a store that has never had a draft. */
   private final AtomicLong changes = new AtomicLong();
 
-  /** The value of {@link #changes} up to which the summaries are current. */
+  /**
+   * The value that the counter {@link #changes} had when the index was last updated. If the counter
+   * is higher, some rollout records have yet to be read again.
+   */
   private volatile long readChanges;
 
   /**
@@ -152,7 +155,8 @@ final class RecordIndex implements AppliedListener {
 
   private void catchUp(RolloutReader reader) {
     if (reader.revision() > revision) {
-      // The index is shared, so updating it is not charged to the caller.
+      // The index serves all users, so run its update under a separate, unlimited WorkMeter. It
+      // then does not count against the CPU and memory limits of the request that triggered it.
       WorkMeter.run(Long.MAX_VALUE, (bytes, steps) -> {}, () -> update(reader.revision()));
     }
   }
@@ -162,8 +166,9 @@ final class RecordIndex implements AppliedListener {
       return revision;
     }
     long noted = changes.get();
-    // A reader can see a revision before batchApplied() has added its records to "changed". In that
-    // case, search the store for the changed records.
+    // batchApplied() normally collects the names of the changed rollout records. But a request can
+    // see a new revision before batchApplied() has run for it. In that case, search the store for
+    // the changed records instead.
     boolean unnoted = notedRevision < wanted;
     try {
       if (anyChanged.getAndSet(false) || unnoted) {

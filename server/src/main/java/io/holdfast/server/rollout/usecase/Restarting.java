@@ -164,8 +164,9 @@ record Restarting(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Moves the restarts of an ended rollout into a record of their own, so that the rollout can be
-   * started again or replaced. Returns that record, if there are such restarts.
+   * Hands the unfinished instance restarts of an ended rollout over to a new rollout record that
+   * changes no keys. The restarts then continue while the ended rollout is started again or
+   * replaced by a new draft. Returns the new record, or empty if no restarts are unfinished.
    */
   Optional<Rollout> detach(Rollout ended, Transaction transaction) {
     if (!ended.isRestarting()) {
@@ -198,8 +199,10 @@ record Restarting(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Stops a rollout's restarts. An exit that was already requested still happens, and its
-   * replacement is awaited.
+   * Keeps a completed rollout from restarting further instances. An instance that was already asked
+   * to exit still does so, and the rollout waits for its replacement.
+   *
+   * @param detail text to append to the stored reason for the stop
    */
   StepRunner.Attempt<Rollout> stop(Permissions permissions, Stored stored, String detail) {
     Rollout rollout = stored.rollout();

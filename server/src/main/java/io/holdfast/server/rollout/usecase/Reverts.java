@@ -18,7 +18,11 @@ final class Reverts {
     return "revert-" + done.title();
   }
 
-  /** Returns the name of a revert if the result of {@link #nameFor} is taken or too long. */
+  /**
+   * Returns the fallback name for the draft that reverts a rollout, for when the usual
+   * {@code revert-NAME} is already in use or too long. It is the usual name, truncated if
+   * necessary, followed by a hash of it.
+   */
   static String otherNameFor(Rollout done) {
     String name = nameFor(done);
     String end = "-" + Texts.digest(name);

@@ -117,8 +117,11 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
   }
 
   /**
-   * Adds the deletion of the values through a draft. It reuses the draft of an earlier attempt,
-   * with its approval, if that deletes exactly these keys.
+   * Adds a step to an application's deletion that deletes its configuration keys through a draft,
+   * so that it can be approved. If an earlier attempt to delete the application left a draft that
+   * deletes exactly the same keys, that draft and its approval are reused.
+   *
+   * @param own the application's existing drafts and rollouts
    */
   private void addValues(ApplicationDeletion deletion, RolloutReader reader, List<Rollout> own) {
     ApplicationKeys application = deletion.application();
@@ -181,8 +184,9 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
   }
 
   /**
-   * Deletes the application's rollouts. It lists them again, because the deletion of the values may
-   * have added one.
+   * Deletes the drafts and rollouts of an application that is being deleted. It lists them now
+   * instead of using an earlier list, because an earlier step may have created one more draft to
+   * delete the application's configuration keys.
    */
   private CompletionStage<?> deleteRollouts(Requester who, ApplicationKeys application) {
     return steps

@@ -223,8 +223,13 @@ final class RolloutDriver {
   }
 
   /**
-   * Updates the tracked rollouts from the result of {@link #toDrive}. The response is null if that
-   * read has failed, for example because there is no leader.
+   * Updates the set of rollouts that this leader advances, after {@link #toDrive} has read them
+   * from the store.
+   *
+   * @param term the Raft term in which the read began; the result is dropped if it has changed
+   * @param changes the count of changes to rollout records that the result covers
+   * @param response the rollouts, or null if the read failed, for example because there is no
+   *     leader
    */
   private synchronized void listed(long term, long changes, Response<List<Stored>> response) {
     listing = false;
@@ -250,14 +255,15 @@ final class RolloutDriver {
         one.seenChanges = -1;
       }
       if (AutomaticRestarts.decides(stored.rollout())) {
-        // Read the reports again, because another rollout may have finished restarting the same
-        // instances.
+        // Force a new read of the instances' reports; -1 matches no count of changes. Another
+        // rollout that this one waits for may have finished restarting the same instances.
         one.seenChanges = -1;
         if (one.stored == null || !isSameTurn(one.stored.rollout(), stored.rollout())) {
           one.turnNanos = now;
         }
       }
-      // A record that was only re-encrypted keeps its timers.
+      // Compare the rollout's content, not its key's revision. Re-encrypting the key changes only
+      // the revision, and must not reset the rollout's timeouts.
       boolean changed = one.stored == null || !one.stored.rollout().equals(stored.rollout());
       one.stored = stored;
       if (changed) {

@@ -44,8 +44,8 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
       Pattern.compile("(?s)aborted.*|(?:stage \\d+ \\(.*?\\): |holdfast: )?.*?(?=: |; | \\(|$)");
 
   /**
-   * The internal event for a deadline that was cancelled without approval. It is sent as a skipped
-   * approval.
+   * The event that a temporary change was made permanent without the approval that this needs. The
+   * name is only used internally: webhooks receive it as {@link Webhook#APPROVAL_SKIPPED}.
    */
   private static final String MADE_PERMANENT = "made-permanent";
 
@@ -164,8 +164,10 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
   }
 
   /**
-   * Passes a rollout's event to {@code found} as a possible webhook notification. An application
-   * other than the rollout's target is notified only if it reads a changed layer.
+   * Passes {@code found} a candidate for a webhook notification about a rollout's event, provided
+   * that the application to notify reads a layer that the rollout changes.
+   *
+   * @param audience the application to notify; if empty, the rollout's own application
    */
   private void offer(
       String event,
@@ -230,8 +232,9 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
                 change.after().map(Value::bytes)));
       }
     }
-    // Only the rollout's own application is sent its reason, which can name the instances and keys
-    // of other applications.
+    // The reason why a rollout ended can name the instances and keys of any affected application.
+    // So only the rollout's own application gets it in full. An application that merely uses the
+    // changed shared layer gets a separate text.
     String detail =
         isTarget ? detailOf(event, rollout) : detailForUser(event, reader, rollout, told);
     boolean approved = event.equals(Webhook.APPROVED);
@@ -246,8 +249,9 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
             names,
             rollout.draft().message(),
             permanent ? "its deadline was cancelled" : detail,
-            // The record does not store when these events happened. With 0, the notification shows
-            // the time at which it is sent.
+            // The time of the event. The rollout's record has none for an approval, a cancelled
+            // deadline or a failed undo. Pass 0 for those, so that the notification shows the time
+            // at which it is sent.
             approved || permanent || Webhook.isFailedUndo(event) ? 0 : rollout.updatedMillis(),
             "rollout/" + rollout.title() + "@" + rollout.draft().id(),
             approved ? rollout.draft().approver() : "",

@@ -81,9 +81,10 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
   }
 
   /**
-   * Returns the key segments, such as {@code shop/}, under which the status reports that may
-   * contain the application's values are stored. For a shared layer, these include the segments of
-   * the applications that use it.
+   * Returns the application folders, such as {@code shop/}, below {@link RolloutKeys#INSTANCES}
+   * that the purge must search. The instances' status reports stored there may contain the purged
+   * application's values. For a shared layer, the folders of the applications that use it are
+   * included.
    */
   private static List<String> readersOf(StoreView view, ApplicationKeys application) {
     List<String> users =
@@ -146,7 +147,10 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
     return first;
   }
 
-  /** One search of the store, and the transaction that deletes what it finds. */
+  /**
+   * One attempt to purge an application: searches the store for its drafts, rollouts and related
+   * keys, and builds the transaction that deletes them.
+   */
   private static final class Search {
     private final StepRunner steps;
     private final RolloutReader reader;
@@ -189,8 +193,9 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
     }
 
     /**
-     * Returns the full record if the rollout changes the application's keys. That includes a draft
-     * whose target is a parent prefix such as {@code config/}.
+     * Reads the full record of the summarized rollout if it changes keys of the application being
+     * purged, and otherwise returns empty. A draft whose target is a parent prefix such as
+     * {@code config/} can change them too.
      */
     private Optional<Stored> find(Summary one) {
       boolean concerned =
@@ -259,8 +264,11 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
 
     /**
      * Deletes the application's keys under {@link RolloutKeys#DATA} that belong to no rollout
-     * record. They hold uploads, last good starts, mirrored copies, or the changes of a draft whose
-     * record was deleted directly.
+     * record. Such keys hold uploaded changes, the values saved at an instance's last successful
+     * start, copies written by a mirroring tool, or the changes of a draft whose record was deleted
+     * directly.
+     *
+     * @param draftIds the draft IDs of all existing rollout records; their keys are left alone
      */
     private void deletePartsWithoutRecord(Set<String> draftIds) {
       reader

@@ -162,9 +162,12 @@ public final class RolloutUseCases {
     }
   }
 
-  /** Whether a revert restarts the instances. */
+  /**
+   * Whether reverting a rollout also restarts the application's instances, so that they load the
+   * restored values.
+   */
   public enum RevertRestarts {
-    /** Restarts the instances if the rollout has restarted them. */
+    /** The revert restarts the instances only if the rollout being reverted did. */
     LIKE_ROLLOUT,
     ALWAYS,
     NEVER;
@@ -184,7 +187,12 @@ public final class RolloutUseCases {
     }
   }
 
-  /** The change of one key in a draft, and whether it conflicts or is secret. */
+  /**
+   * The change of one key in a draft, as shown to a user.
+   *
+   * @param conflict whether the key's stored value has changed since the draft was created
+   * @param secret whether the key's old or new value has to be masked
+   */
   public record KeyDiff(Change change, boolean conflict, boolean secret) {}
 
   /** One page of a draft's changes. {@code parts} is the total number of pages. */
@@ -325,7 +333,11 @@ public final class RolloutUseCases {
     return uploads.upload(who, uploadId, part, all);
   }
 
-  /** Writes changes in one revision, or returns the keys whose condition failed. */
+  /**
+   * Writes a set of changes atomically, in one revision. A change can require that its key still
+   * has a given modification revision. The result lists the keys for which that is not the case,
+   * and is empty if the changes were written.
+   */
   public CompletionStage<Response<List<Key>>> apply(Requester who, ChangeSet changes) {
     return uploads.apply(who, changes);
   }
@@ -503,7 +515,10 @@ public final class RolloutUseCases {
   public record ListRequest(
       ApplicationKeys application, LayerRecord.Proposal proposal, boolean mayApprove) {}
 
-  /** Returns the pending lists of shared layers of the applications that the caller may read. */
+  /**
+   * Returns the proposals to change which shared layers an application uses that still wait for
+   * approval. Only applications that the caller may read are included.
+   */
   public CompletionStage<Response<List<ListRequest>>> listRequests(Requester who) {
     return query(who, Queries::listRequests);
   }

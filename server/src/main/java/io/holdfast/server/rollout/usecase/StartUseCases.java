@@ -61,8 +61,12 @@ public final class StartUseCases {
   }
 
   /**
-   * Begins an instance's attempt to start, and returns which values it should use; see {@link
-   * StartRecord#begin}.
+   * Records that an instance begins to start, and returns whether it should use the current values,
+   * wait and ask again, or fall back to the values of the last successful start.
+   * {@link StartRecord#begin} makes the decision.
+   *
+   * @param round the number from the response that told this instance to wait; 0 on its first call
+   * @param waited whether the instance has finished that wait
    */
   public CompletionStage<Response<Advice>> begin(Attempt attempt, long round, boolean waited) {
     return take(
@@ -130,9 +134,13 @@ public final class StartUseCases {
   }
 
   /**
-   * Records that an instance has started with the values of {@code revision}, which makes any older
-   * fallback values obsolete. These are replaced by the current values if the instance used exactly
-   * those, and are otherwise deleted.
+   * Records that an instance has started successfully with the configuration of {@code revision}.
+   * Values that were saved from an earlier start, for instances to fall back to, are then obsolete.
+   * They are replaced by the current values if the instance started with exactly those, and are
+   * otherwise deleted.
+   *
+   * @param allValues whether all of the instance's values were those of that revision; if false,
+   *     the saved values are deleted instead of replaced
    */
   public CompletionStage<Response<Advice>> confirm(
       Attempt attempt, long revision, boolean allValues) {
@@ -163,7 +171,10 @@ public final class StartUseCases {
         });
   }
 
-  /** Returns the values at a revision, or at the closest one that is not compacted. */
+  /**
+   * Returns the configuration values that the instances in {@code scope} would read at a revision.
+   * If that revision is compacted, the oldest available one is used.
+   */
   private StartValues valuesAt(long revision, StoreView view, StartScope scope) {
     MvccStore store = steps.member().store();
     long oldest = Math.max(Math.max(1, revision), store.compactRevision());

@@ -92,8 +92,8 @@ record StepRunner(
   }
 
   /**
-   * Submits a transaction that may also write keys that require approval, and those that hold
-   * rollouts.
+   * Submits a transaction that is exempt from the approval check. Unlike a client's write, it may
+   * change keys under an approval rule, and the reserved keys that store rollouts.
    */
   CompletionStage<Response<CommandResult.Txn>> approved(Requester who, Command.Txn txn) {
     return submit(who.with(Set.of(Exemption.APPROVED)), txn, Precondition.NONE);
@@ -120,7 +120,10 @@ record StepRunner(
     return new RolloutFinder(index, reader, permissions);
   }
 
-  /** Returns the approval that changes need, for a caller who may read all of them. */
+  /**
+   * Returns the approval rules that cover these changes. It examines all values without checking
+   * permissions, so use it only for a caller who may read every changed key.
+   */
   Approval approval(RolloutReader reader, List<Change> changes) {
     return approval(reader, changes, key -> true);
   }
@@ -180,8 +183,8 @@ record StepRunner(
   }
 
   /**
-   * Returns a worker for a request that carries changes, whose size counts against the user's share
-   * of memory.
+   * Returns the worker on which to process a request that contains key changes. While the work
+   * runs, the size of the changes counts against the user's memory limit.
    */
   Worker workerOf(Requester who, List<Change> changes) {
     long bytes = changes.stream().mapToLong(one -> CHANGE_BYTES + one.sizeBytes()).sum();
@@ -206,9 +209,9 @@ record StepRunner(
   }
 
   /**
-   * Builds a transaction with {@code decision} and writes it, starting over after a concurrent
-   * change. Fails with UPGRADE_ALL_MEMBERS while any member is too old to enforce or continue
-   * rollouts.
+   * Runs a read-modify-write cycle: {@code decision} reads the store and prepares a transaction,
+   * which is then written. The cycle is repeated if the keys it read have changed meanwhile. Fails
+   * with UPGRADE_ALL_MEMBERS while any member runs a release that is too old to support rollouts.
    */
   <T> CompletionStage<Response<T>> take(
       Worker worker, Function<RolloutReader, Attempt<T>> decision) {
@@ -291,8 +294,10 @@ record StepRunner(
   }
 
   /**
-   * Returns the requester with an annotation that names the rollout in the application's history.
-   * The draft's message precedes the requester's.
+   * Returns the requester for a write that publishes a rollout, annotated with the text that the
+   * application's change history will show. The annotation names the rollout, its author and its
+   * approver. Its message joins the draft's message, the reason for a skipped approval and the
+   * request's own message, in that order.
    */
   static Requester publishing(Requester who, Rollout rollout) {
     Draft draft = rollout.draft();

@@ -26,8 +26,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads the record of how one version of an application has started, and its last good values.
- * Changes to them are collected in a transaction. Each object is used once.
+ * Reads and updates what is stored about the starts of one application version: its
+ * {@link StartRecord}, and the configuration values of its last successful start (the "last good
+ * values"). Updates are collected in a transaction. Each object is used once.
  */
 final class StoredStarts {
   private static final SparseLog UNREADABLE =
@@ -62,8 +63,9 @@ final class StoredStarts {
   StoredStarts(RolloutReader reader, StartScope scope, String version, String program) {
     this.reader = reader;
     this.scope = scope;
-    // Starts are recorded separately for each program of an application. If a record without a
-    // program name exists, because an earlier library sent none, keep using it.
+    // One application version can have several main classes ("programs"), such as a service and a
+    // batch job, and each gets its own start record. Earlier client libraries sent no program name.
+    // If a record without one exists, keep using it.
     boolean unnamed = program.isEmpty() || reader.pair(recordKey(scope.name(version))).isPresent();
     this.name = scope.name(unnamed ? version : version + "\n" + program);
     this.transaction = new Transaction(reader).unlessChanged(recordKey(name));
@@ -80,7 +82,8 @@ final class StoredStarts {
   }
 
   /**
-   * Returns the values of the last good start, unless their keys were deleted or changed directly.
+   * Returns the configuration values saved at the application's last successful start. Returns
+   * empty if none are saved, or if someone has deleted or edited the keys that store them.
    */
   Optional<StartValues> goodValues() {
     return read(parts(name), StartValues::read)

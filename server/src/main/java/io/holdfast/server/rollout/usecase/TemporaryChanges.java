@@ -37,8 +37,9 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   private static final int PROTECTED_MAX = 5;
 
   /**
-   * Returns the temporary changes with a pending deadline that can have keys in an application's
-   * own layers.
+   * Returns the temporary changes that have yet to be undone at their deadline, and that may have
+   * changed keys of the application {@code owner}. Their target is that application or a parent
+   * prefix such as {@code config/}.
    */
   static Stream<Rollout> pending(RecordIndex index, RolloutReader reader, ApplicationKeys owner) {
     return index.withDeadline(reader).stream()
@@ -95,8 +96,9 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Refuses a temporary change of a property that another one has changed: the later deadline would
-   * restore the earlier temporary value, which would then stay.
+   * Refuses a new temporary change, {@code proposed}, if it sets a property that still has a
+   * temporary value from the rollout {@code earlier}. The new change would save that temporary
+   * value as the one to restore, and its deadline would then make it permanent.
    */
   private void requireApart(Rollout earlier, Map<Key, Optional<Value>> proposed) {
     Restore afterwards = Restore.assuming(reader, steps.member().store(), earlier, proposed);
@@ -118,8 +120,9 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Fails while a rollout awaits its restore. The record has the previous values, so without it the
-   * change would be permanent.
+   * Throws ROLLOUT_STATE if the rollout is a temporary change that has yet to be undone. Called
+   * before a rollout is deleted or replaced: it holds the previous values, so without it the change
+   * would become permanent.
    */
   void requireRestored(Rollout rollout) {
     if (awaitsRestore(rollout)) {
@@ -133,8 +136,9 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns a note for the reviewers of a temporary draft. It is sent as text with the draft's
-   * property changes, so that clients of earlier releases show it too.
+   * Returns a note that tells reviewers that a draft is temporary and when it will be undone, or no
+   * note for a permanent draft. It is plain text that is shown with the draft's property changes,
+   * so that older clients, which know nothing of deadlines, show it too.
    */
   static List<String> notesOn(Rollout draft) {
     Deadline own = draft.draft().deadline();
@@ -166,8 +170,8 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns the application of a target, which can be the layer of a profile or a folder in a
-   * layer.
+   * Returns the application that a draft's target prefix belongs to. For example, both
+   * {@code config/shop,prod/} and {@code config/shop/mail/} belong to {@code config/shop/}.
    */
   static ApplicationKeys ownerOf(String target) {
     return Layer.of(target)

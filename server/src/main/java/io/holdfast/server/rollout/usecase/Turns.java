@@ -9,7 +9,10 @@ import java.util.function.Supplier;
 
 /** Runs conditional writes one at a time, so that they do not fail each other. Thread-safe. */
 final class Turns {
-  /** The last waiting or running task for each name. */
+  /**
+   * For each queue name, the completion of the task that was queued last. The next task with that
+   * name waits for it.
+   */
   private final Map<String, CompletableFuture<Void>> last = new ConcurrentHashMap<>();
 
   /** Starts the work once all earlier work that was queued under the same name has ended. */

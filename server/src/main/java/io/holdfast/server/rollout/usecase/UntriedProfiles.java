@@ -63,8 +63,8 @@ final class UntriedProfiles {
       keys.computeIfAbsent(Audience.of(key, rollout.layerOf(key)), any -> new ArrayList<>())
           .add(key);
     }
-    // If all keys apply to the same instances, they were all tested, because the stages pass only
-    // if the change affected a selected instance.
+    // With a single entry, all changed keys are read by the same instances. The stages have passed,
+    // which requires that one of those instances ran with the change, so no key is left untested.
     if (keys.size() == 1) {
       return promote;
     }

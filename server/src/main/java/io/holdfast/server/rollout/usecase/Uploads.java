@@ -136,7 +136,10 @@ record Uploads(StepRunner steps) {
         .thenApply(done -> Optional.of(new Response<>(done.header(), id)));
   }
 
-  /** Returns all changes of a request, checked against the limits. */
+  /**
+   * Returns all changes of a request: those that the user uploaded in earlier requests, followed by
+   * those in the request itself. Throws if they exceed the size limits.
+   */
   List<Change> changes(RolloutReader reader, String user, ChangeSet set) {
     if (set.uploadedParts() < 0 || (set.uploadId() != 0) != (set.uploadedParts() > 0)) {
       throw StepRunner.invalid("specify an upload together with the number of its parts");
@@ -191,8 +194,8 @@ record Uploads(StepRunner steps) {
   }
 
   /**
-   * Whether an error is final. After any other, clients retry the request, so its upload must be
-   * kept.
+   * Whether a request that failed with this error will not be retried, so that the changes uploaded
+   * for it can be deleted. After any other error, clients retry and need the upload again.
    */
   private static boolean isFinal(EtcdError error) {
     return switch (error) {
@@ -222,8 +225,10 @@ record Uploads(StepRunner steps) {
   }
 
   /**
-   * Adds the changes to a transaction, and returns the keys that are no longer at the revision that
-   * their change expects.
+   * Adds the changes to a transaction, and returns the conflicting keys. A key conflicts if its
+   * change specifies an expected modification revision, and the key now has another one.
+   *
+   * @param held looks up a key's current state
    */
   static List<Key> change(
       Function<Key, RolloutReader.Held> held, List<Change> changes, Transaction transaction) {

@@ -33,7 +33,10 @@ record WaitingList(
             .toList());
   }
 
-  /** Returns the waiting lists of the applications that match. */
+  /**
+   * Returns the proposals to change an application's shared layers that wait for approval, for the
+   * applications that {@code wanted} accepts.
+   */
   static List<WaitingList> all(
       StepRunner steps, RolloutReader reader, Predicate<ApplicationKeys> wanted) {
     NamedLayers named = new NamedLayers(reader.view());
@@ -48,7 +51,10 @@ record WaitingList(
         .toList();
   }
 
-  /** Returns why a user cannot approve the list, or empty if they can. */
+  /**
+   * Returns why a user cannot approve this proposal to change an application's shared layers, or
+   * empty if they can.
+   */
   Optional<String> objection(Permissions reviewer) {
     boolean mayChange =
         application.ownPrefixes().stream()

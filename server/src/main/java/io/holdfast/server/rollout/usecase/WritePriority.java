@@ -65,7 +65,10 @@ final class WritePriority {
             });
   }
 
-  /** Wraps an attempt to write, so that priority is claimed before the write is retried. */
+  /**
+   * Wraps an attempt to write. If the attempt fails because of a concurrent change, the wrapper
+   * asks that other writes to the prefix {@code target} be delayed, so that the retry can succeed.
+   */
   <T> StepRunner.Attempt<T> forNextAttempt(StepRunner.Attempt<T> attempt, String target) {
     return () ->
         attempt

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 
-/** Checks a batch against the schemas without writing it. */
+/**
+ * The REST resource that validates a list of key changes against the schemas, without writing them.
+ */
 @Path("/check")
 @RequestScoped
 public class CheckResource {

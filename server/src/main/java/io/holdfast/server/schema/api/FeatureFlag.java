@@ -51,8 +51,9 @@ public record FeatureFlag(
   }
 
   /**
-   * Lists feature flags by name. A flag defined in {@code flagd} hides a property of the same name
-   * below {@code features}.
+   * Returns the feature flags that an application's properties define, sorted by name. Flags come
+   * from the definitions in the property {@code flagd}, and from properties such as
+   * {@code features.dark-mode}. If both define the same flag, the one in {@code flagd} is listed.
    */
   static List<FeatureFlag> of(List<EffectiveProperty> sources) {
     List<FeatureFlag> flags = new ArrayList<>();

@@ -6,7 +6,10 @@ import io.holdfast.api.holdfastpb.SchemaFinding;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
-/** The response to a check. */
+/**
+ * The response to a request that validates values against schemas: the violations and warnings
+ * found at a revision of the store.
+ */
 @Schema(description = "At most 1,000 findings. They never contain a value.")
 public record Findings(long revision, List<Finding> violations, List<Finding> warnings) {
   /** One violation or warning. */

@@ -5,7 +5,10 @@ import io.holdfast.api.holdfastpb.InstancesResponse;
 import io.holdfast.api.holdfastpb.RunningInstance;
 import io.holdfast.server.schema.instance.InstanceTable;
 
-/** Converts the table of instances to its gRPC messages. */
+/**
+ * Converts between the list of running application instances, with the state of their properties,
+ * and the gRPC messages that carry it.
+ */
 final class InstanceMessages {
   private InstanceMessages() {}
 

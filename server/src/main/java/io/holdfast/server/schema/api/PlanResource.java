@@ -23,7 +23,10 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 
-/** Shows which properties a batch would change, without writing it. */
+/**
+ * The REST resource that shows which of the applications' properties a list of key changes would
+ * alter, without writing them.
+ */
 @Path("/plan")
 @RequestScoped
 public class PlanResource {

@@ -93,7 +93,7 @@ public class SchemasResource {
       @Schema(description = "With target: the checks that cannot be made, each with its reason.")
           List<String> unchecked) {}
 
-  /** The response of a deletion. */
+  /** The response to a request that deletes a schema. */
   public record SchemaDeletion(long revision, boolean deleted) {}
 
   @Inject Exchange exchange;
@@ -140,8 +140,9 @@ public class SchemasResource {
   }
 
   /**
-   * Returns the common prefix of all keys in an encrypted range. The range need not be a prefix,
-   * because it is cut down to the keys that the caller may read.
+   * Returns a key prefix to display for a range of keys that are encrypted at rest. The range may
+   * have been narrowed to the keys that the caller may read, and then no longer equals a prefix. In
+   * that case, the common prefix of its start and end is returned.
    */
   private static String prefix(EncryptedRange range) {
     String first = range.getKey().toStringUtf8();

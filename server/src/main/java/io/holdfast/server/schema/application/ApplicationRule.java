@@ -96,11 +96,16 @@ public record ApplicationRule(
   }
 
   /**
-   * Whether {@link #check} would find no violation, and no warning for the response to the write.
-   * The two states contain only the keys that {@link AffectedKeys} has read.
+   * A fast variant of {@link #check} that looks only at the keys that a write can affect. Returns
+   * true if the write certainly causes no violation, and no warning that the writer would be shown.
+   * False means that the full check is needed.
+   *
+   * @param before the keys that {@link AffectedKeys} has read, before the write
+   * @param after the same keys after the write
    */
   boolean acceptsAmong(Application before, Application after, Set<Octets> changed) {
-    // Spring's relaxed binding reads other spellings of a name, which the key index cannot find.
+    // Spring applications always need the full check. With relaxed binding, keys with other
+    // spellings of a name (max-size, maxSize) set the same property, and may not have been read.
     if (!(version instanceof SmallRyeDeclarations exact)) {
       return false;
     }
@@ -270,8 +275,9 @@ public record ApplicationRule(
       Optional<String> meant =
           mayRefuse || suggestions++ < SUGGESTIONS_MAX ? nearest(name) : Optional.empty();
       if (!ownProfiles && !inMapping && meant.isEmpty()) {
-        // Do not report the name as unknown. The schema was published for other profiles, and the
-        // application's own files may define this property for the profiles being checked.
+        // The schema does not know this property, but do not warn about it. The schema was
+        // published for other profiles than those being checked, and the application's own files
+        // may define the property for the latter.
         return Optional.empty();
       }
       String message =

@@ -74,8 +74,8 @@ public final class Comparison {
   private final Set<String> secrets = new HashSet<>();
 
   /**
-   * Each problem's text, with the profiles under which it occurs. The list is empty if a whole key
-   * is unreadable.
+   * Maps the message of each problem that the change introduces to the profiles under which it
+   * occurs. The list of profiles is empty for a key that the application could not read at all.
    */
   private final Map<String, List<String>> problems = new LinkedHashMap<>();
 
@@ -191,7 +191,10 @@ public final class Comparison {
     return after.place().layerOf(key.toString()).or(() -> before.place().layerOf(key.toString()));
   }
 
-  /** Adds one note per property, or a single note for all if there are many. */
+  /**
+   * Passes {@code notes} a sentence for each property: its name followed by {@code statement}, such
+   * as " is fixed at build time". If there are many properties, it passes one sentence for all.
+   */
   private static void note(Set<String> names, String statement, Consumer<String> notes) {
     if (names.size() > NOTED_NAMES_MAX) {
       notes.accept("each of " + ShortList.of(names, NOTED_NAMES_MAX) + statement);
@@ -216,8 +219,9 @@ public final class Comparison {
   }
 
   /**
-   * Returns the lists of profiles to compare. Those that the changed keys name come first, in case
-   * there are too many.
+   * Returns the combinations of active profiles under which to compare the properties, including
+   * those in {@code further}. Their number is limited, so the profiles that occur in the changed
+   * keys are preferred. If any are left out, {@code notes} receives a message that says so.
    */
   private List<List<String>> profileLists(
       Collection<List<String>> further, Consumer<String> notes) {
@@ -426,13 +430,17 @@ public final class Comparison {
         + one.expanded().orElse("").length();
   }
 
-  /** The state before or after the change, resolved under one list of profiles. */
+  /**
+   * One side of the comparison: the application's effective properties either before or after the
+   * change, for one list of active profiles.
+   */
   private static final class Side {
     final Resolution resolution;
     final EffectiveConfig config;
 
     /**
-     * The names of the secrets that contain {@code ${...}}, and of the properties they refer to.
+     * The names of the secret properties whose value has a {@code ${...}} reference, and of the
+     * properties that those references name.
      */
     final Set<String> referenced;
 

@@ -24,10 +24,11 @@ import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.spi.Converter;
 
 /**
- * The converter that an application uses for a type.
+ * The converter with which an application turns a property's text into a value of some type.
  *
- * @param description what it accepts, for messages
- * @param isUnbounded whether its time may grow faster than the length of a value
+ * @param description the accepted input, for error messages, such as "true or false"
+ * @param isUnbounded whether the conversion time can grow faster than linearly with the text's
+ *     length, as for {@code BigInteger}
  */
 record Conversion(Converter<?> converter, String description, boolean isUnbounded) {
   /** A configuration without sources, which provides only the built-in converters. */

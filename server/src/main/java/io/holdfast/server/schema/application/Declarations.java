@@ -135,7 +135,10 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
     return ("application " + schema.application() + " " + schema.version()).strip();
   }
 
-  /** Whether a default value may refer to this name. */
+  /**
+   * Whether one of the default values in this schema may contain a {@code ${...}} reference to the
+   * property with this name.
+   */
   boolean mayReferTo(String name) {
     return defaults.mayBeReferenced(name, schema.dialect());
   }
@@ -148,10 +151,14 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
     return defaults.referencedRoots();
   }
 
-  /** Returns the checks that cannot be made, each with its reason. */
+  /**
+   * Returns messages that say what the store cannot validate with this schema and why, such as "the
+   * value of mail.port: the store does not know its type".
+   */
   public List<String> unchecked() {
     List<String> all = new ArrayList<>(schema.unchecked());
-    // Schemas from earlier releases of the client library list no reasons, so derive them here.
+    // A schema normally lists what cannot be validated, and why. One that was published by an
+    // earlier client library does not, so derive those messages from its properties.
     boolean unexplained = all.isEmpty();
     if (unexplained && schema.provided().isEmpty()) {
       all.add("whether a ${...} reference is defined: the schema lacks the names in other sources");
@@ -222,7 +229,11 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
     return name.startsWith(FlagProperties.PREFIX) && hasFlagProvider();
   }
 
-  /** Whether anything shows that the application reads this name. */
+  /**
+   * Whether the application is known to use a property with this name. For example, the schema
+   * declares it, another of the application's config sources defines it, or it is a framework
+   * setting.
+   */
   public abstract boolean knows(String name);
 
   /** Whether the name is under the prefix of one of the application's configuration classes. */

@@ -173,8 +173,9 @@ public final class DifferenceDigest {
                   && (dialect == Dialect.SPRING ? config.placeholder(name) : config.winner(name))
                       .filter(claim -> stored.leased().contains(claim.property().key()))
                       .isPresent();
-      // The expansion sets its "secret" flag if it uses a property that matches the predicate. Here
-      // the predicate matches leased properties, so the flag means "leased".
+      // Expansion.partial normally takes a test for secret properties, and flags each expanded
+      // value that uses one as "secret". Here it gets a test for properties whose key has a lease,
+      // so the flag means "depends on a leased key" instead.
       return new Side(
           config, stored.leased(), leased, Expansion.partial(config, Optional.empty(), leased));
     }

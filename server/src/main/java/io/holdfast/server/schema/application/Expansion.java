@@ -27,13 +27,19 @@ final class Expansion {
   /** A fully expanded value. {@code secret} is true if it contains the value of a secret. */
   record Text(String value, boolean secret) implements Result {}
 
-  /** One of the texts that a value with {@code ${random...}} can give. */
+  /**
+   * The value contains a {@code ${random...}} reference, so its expansion is not fixed. This holds
+   * one possible result.
+   */
   record Sample(String value) implements Result {}
 
   /** The value depends on something outside the store. */
   record Unknown() implements Result {}
 
-  /** The value depends on a layer that was not read. */
+  /**
+   * The value could not be expanded, because a property that it refers to may be set in a layer
+   * that was not read.
+   */
   record Unread() implements Result {}
 
   /** The value refers to a property that has no value. */
@@ -124,8 +130,9 @@ final class Expansion {
     if (!rules.isSmallRye() && !hasSharedSyntax(raw)) {
       return new Unknown();
     }
-    // How SmallRye Config 4 unescapes "\$" depends on whether the value was stored as literal text.
-    // That information is not available here, so a value with escapes may give Unknown.
+    // SmallRye Config 4 treats the escape "\$" differently depending on whether the value was
+    // stored as literal text. That is not known here, so report the expansion of a value with
+    // escapes as unknown, unless it is only needed for display or comparison ("partial").
     if (declarations.schema().rules() == ValueRules.SMALLRYE_4) {
       if (!raw.contains("${") && !raw.contains("\\$")) {
         return new Text(raw, false);
@@ -147,7 +154,8 @@ final class Expansion {
                 Expression.Flag.NO_SMART_BRACES,
                 Expression.Flag.DOUBLE_COLON)
             .evaluate(evaluation::append);
-    // On Helidon and Payara, the meaning of an empty result depends on the injection point.
+    // If the value expands to an empty string, what Helidon and Payara make of it depends on how
+    // the application injects the property. So report the result as unknown for them.
     return evaluation.failure.orElse(
         value.isEmpty() && !rules.isSmallRye()
             ? new Unknown()
@@ -185,7 +193,9 @@ final class Expansion {
     if (partial && chars > PARTIAL_CHARS_MAX) {
       throw WorkMeter.exceeded();
     }
-    // A reference such as ${handler::text} is decrypted by a secret handler in the application.
+    // The store cannot know the value in three cases: the reference has the form ${handler::text},
+    // which a secret handler in the application decrypts; too much text has been expanded already;
+    // or a config source with a higher priority than the store sets the property.
     if (name.contains("::") || (!partial && chars > CHARS_MAX) || declarations.isOverridden(name)) {
       return Optional.of(new Unknown());
     }

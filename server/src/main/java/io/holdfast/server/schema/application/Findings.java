@@ -13,8 +13,10 @@ public final class Findings {
   private int violations;
 
   /**
-   * Adds a finding. {@code origin} is appended to its message, and names the application version
-   * and the profiles that it applies to.
+   * Adds a violation or warning, unless it is a duplicate or the maximum number is reached.
+   *
+   * @param origin a suffix for the message that says where the problem occurs, such as {@code "
+   *     [application shop 1.2, profile prod]"}
    */
   public void add(Finding finding, String origin) {
     List<String> text = List.of(finding.key(), finding.message());

@@ -89,8 +89,9 @@ record IndependentKeys(Set<Octets> all, Set<Octets> affected) {
         return NONE;
       }
       referenced.get().forEach(name -> dependentRoots.add(ListNames.root(name)));
-      // A key may look independent in only one of the two states, for example because the write
-      // adds a reference to its value. Treat its property as dependent then.
+      // A key can hold a plain value before the write and not after it, or vice versa, for example
+      // if the write adds a ${...} reference. Its property may then depend on the active profiles,
+      // so do not treat it as independent.
       dependentKeys.stream()
           .filter(rootsOfPlainKeys::containsKey)
           .forEach(key -> dependentRoots.add(rootsOfPlainKeys.get(key)));

@@ -72,12 +72,18 @@ final class KeyLinks {
     return roots.orElse(Set.of());
   }
 
-  /** Maps each property that the key sets to those it refers to, all without list indexes. */
+  /**
+   * Maps the name of each property that the key sets to the names in its value's {@code ${...}}
+   * references. List indexes are removed from all names, so {@code hosts[0]} becomes {@code hosts}.
+   */
   Map<String, Set<String>> references() {
     return references;
   }
 
-  /** Whether the key may set or refer to other names than {@link #references} shows. */
+  /**
+   * Whether {@link #references} may be incomplete, because not all names that the key sets or
+   * refers to could be determined. An example is a UTF-16 document with {@code ${...}} references.
+   */
   boolean isOpaque() {
     return opaque;
   }

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * An index from a property name to the keys of one layer that set it or refer to it. Thread-safe.
+ * An index from a property name to the keys of one layer that set it or refer to it with
+ * {@code ${...}}. Thread-safe.
  *
- * <p>It holds no values, and omits keys whose path follows from the property name. Entries are
- * never removed, so a lookup may return too many keys, but never too few for a revision that has
+ * <p>It holds no values. It also omits the keys that can be derived from the property's name, such
+ * as {@code db.url} or {@code db/url} for the property {@code db.url}. Entries are never removed,
+ * so a lookup may also return keys that no longer set the property. It never misses a key that has
  * been added.
  */
 public final class LayerIndex {
@@ -30,7 +32,9 @@ public final class LayerIndex {
   private final SetMultimap<String, Octets> referrers = multimap();
 
   /**
-   * Keys whose path does not follow from their property's name, by that name without list indexes.
+   * Maps a property name, without list indexes, to the keys that set it but cannot be derived from
+   * that name. For the property {@code db.url}, these are keys other than {@code db.url} and
+   * {@code db/url}.
    */
   private final SetMultimap<String, Octets> unusual = multimap();
 
@@ -117,7 +121,10 @@ public final class LayerIndex {
     return keys;
   }
 
-  /** Whether some key may set or refer to any property, so that the index is incomplete. */
+  /**
+   * Whether the index is incomplete, because the layer has a key for which it could not be
+   * determined which properties it sets or refers to.
+   */
   synchronized boolean isOpaque() {
     return opaque;
   }

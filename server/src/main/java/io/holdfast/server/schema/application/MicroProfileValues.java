@@ -95,8 +95,9 @@ final class MicroProfileValues {
   }
 
   /**
-   * Splits a value into the elements to convert. Returns empty if the list counts as an empty
-   * value.
+   * Splits the comma-separated value of a list property into its elements, as the application's
+   * MicroProfile Config implementation does. Returns empty if that implementation would treat the
+   * property as having no value, as SmallRye Config does for {@code ","}.
    */
   static Optional<List<String>> elements(PropertySchema property, ValueRules rules, String value) {
     if (rules.isSmallRye()) {

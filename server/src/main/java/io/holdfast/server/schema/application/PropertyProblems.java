@@ -90,7 +90,8 @@ final class PropertyProblems {
     List<String> stored = config.names();
     stored.forEach(name -> names.add(declarations.declaredName(name)));
     // A framework setting can have several names (aliases), of which the application reads only
-    // one. If more than one is in use, the setting is not checked. So count the names of each.
+    // one. If more than one is in use, the setting is not checked. So count the names in use for
+    // each setting, by its alias ID. ID 0 stands for all names that have no alias.
     Map<Integer, Integer> aliases = new HashMap<>();
     names.forEach(name -> aliases.merge(declarations.aliasesOf(name), 1, Integer::sum));
     aliases.put(0, 1);
@@ -124,7 +125,8 @@ final class PropertyProblems {
         && property.is(Trait.LIST)
         && stored.orElse("").isEmpty()
         && raw(name + ".0").isPresent()) {
-      // Helidon reads this list from name.0, name.1 and so on. Those are not checked.
+      // The list has no value of its own, so Helidon reads its elements from properties such as
+      // hosts.0 and hosts.1. Elements in that form are not validated.
       return;
     }
     if (!elements.isEmpty()) {

@@ -227,8 +227,9 @@ public record PropertyTable(
         if (strongestOfRank == null || !claim.hasRankOf(strongestOfRank)) {
           strongestOfRank = claim;
         }
-        // List only overridden values, so skip the effective one. Also skip a plain value from the
-        // same key: a key with slashes can set one property under two spellings of its name.
+        // List only the overridden values, so skip the one that wins. Also skip a value from the
+        // winner's own key, unless that key is a document: a key with slashes in its path can set
+        // the same property twice, under two spellings of its name.
         if (winner
             .filter(
                 one ->
@@ -243,8 +244,9 @@ public record PropertyTable(
     }
 
     /**
-     * Whether two values of equal precedence for one property conflict. They do if they come from
-     * different keys, unless {@code claim} is an entry of a document and both values are equal.
+     * Whether two stored values of one property, which have equal precedence, should be shown as
+     * conflicting. They conflict if they come from different keys. The exception is when the weaker
+     * one, {@code claim}, is an entry of a document such as a YAML file, and both values are equal.
      */
     private static boolean competes(StoredProperty stronger, StoredClaim claim) {
       return !stronger.key().equals(claim.property().key())

@@ -129,9 +129,10 @@ final class QuarkusValues {
   }
 
   /**
-   * Checks the number of fields in a cron expression and their ranges, but not their full syntax,
-   * and returns the fields. Returns none for {@code off}, a nickname such as {@code @daily}, or
-   * several expressions.
+   * Splits a cron expression into its fields. Throws unless there are between {@code min} and
+   * {@code max} fields and their numbers are in range; the rest of the syntax is not checked.
+   * Returns an empty list, without checking, for {@code off}, a nickname such as {@code @daily}, or
+   * several expressions joined by {@code |}.
    */
   private static List<String> cronFields(String value, int min, int max) {
     if (OFF.matcher(value).matches() || value.contains("@") || value.contains("|")) {

@@ -77,8 +77,9 @@ final class Resolution {
     Map<String, String> problems = new HashMap<>();
     for (Declarations version : versions) {
       boolean complete = version.schema().profiles().equals(profiles);
-      // The values in config were resolved for the first schema. Skip any other schema that has
-      // different profiles or a different framework, because it would see other values.
+      // The effective values in "config" were resolved with the profiles and framework of the first
+      // schema in "versions". Skip a schema for which either differs, because that application
+      // version would see other values.
       boolean sameValues =
           version.activeUnder(profiles).equals(versions.get(0).activeUnder(profiles))
               && version.schema().dialect() == config.dialect();

@@ -55,7 +55,10 @@ public record SecretRule(
     return REFERENCE.matcher(value).results().map(reference -> reference.group(1)).toList();
   }
 
-  /** Whether a value contains credentials, a token or an entry with the name of a secret. */
+  /**
+   * Whether a value's text contains a secret, whatever the property is called: a URL with
+   * credentials, a token, or an embedded setting such as {@code password=...}.
+   */
   public static boolean hasSecretForm(String value) {
     WorkMeter.spend(SCAN_STEPS * value.length());
     return Secrets.isIn(value);
@@ -79,7 +82,10 @@ public record SecretRule(
     return isDeclared(claim) || (isGuessed(claim, valuesOf) && !isOrdinary(claim));
   }
 
-  /** Whether a property that no key sets is a secret. */
+  /**
+   * Whether a property counts as a secret, judging only by its name and its declarations. This is
+   * for a property that has no value in the store.
+   */
   boolean isSecret(String name) {
     return isDeclaredBySchema(name)
         || (looksSecret(name) && !isOrdinary(claim(place.target(), name, "", false)));

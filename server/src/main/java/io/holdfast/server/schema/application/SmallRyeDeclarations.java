@@ -45,7 +45,10 @@ final class SmallRyeDeclarations extends Declarations {
    */
   private final NamePatterns<List<PropertySchema>> groups = new NamePatterns<>();
 
-  /** The prefixes of the config mappings, each with a final dot, and without nested ones. */
+  /**
+   * The prefixes of the application's config mappings, each with a final dot, such as
+   * {@code mail.}. A prefix below another one, such as {@code mail.smtp.}, is left out.
+   */
   private final NavigableSet<String> mappings = new TreeSet<>();
 
   private final Names overridden;
@@ -145,7 +148,9 @@ final class SmallRyeDeclarations extends Declarations {
   }
 
   /**
-   * Returns {@code hosts} for {@code hosts[0]} if that is declared as a list; otherwise the name.
+   * Returns the name under which the schema would declare a property. For an element of a declared
+   * list, such as {@code hosts[0]}, that is the list's name, {@code hosts}. Any other name is
+   * returned unchanged.
    */
   String declaredName(String name) {
     if (!name.endsWith("]")) {
@@ -196,12 +201,19 @@ final class SmallRyeDeclarations extends Declarations {
         || rulesOf(name).stream().anyMatch(rule -> provided.contains(rule.property().name()));
   }
 
-  /** Whether a source with a lower priority than the store has exactly this name. */
+  /**
+   * Whether a config source that the store overrides, such as the application's own files, defines
+   * a property with exactly this name. Wildcards are not matched.
+   */
   boolean lists(String name) {
     return provided.contains(name);
   }
 
-  /** Whether a source other than the store has a value, or could have one. */
+  /**
+   * Whether this property may get a value from outside the store, such as from the application's
+   * own files or a framework default. Always true if the schema does not list what other sources
+   * define.
+   */
   boolean mayBeProvided(String name) {
     return schema.provided().isEmpty() || isProvided(name) || OF_RUNTIME.matcher(name).matches();
   }

@@ -34,7 +34,10 @@ final class SpringCron {
      */
     private final String names;
 
-    /** Matches the special forms that Spring took from Quartz. */
+    /**
+     * Matches the Quartz-style values that this cron field allows besides numbers and ranges, such
+     * as {@code ?}, {@code L} (last day) or {@code 5#2} (second Friday).
+     */
     private final Pattern special;
 
     Position(int min, int max, String names, String special) {

@@ -156,7 +156,10 @@ final class SpringDeclarations extends Declarations {
     return provided.contains(SpringNames.letters(name));
   }
 
-  /** Whether a property source other than the store may set this name, or a name nested in it. */
+  /**
+   * Whether a Spring property source other than the store, such as the application's own files, may
+   * set this property or one below it, such as {@code mail.host} for {@code mail}.
+   */
   boolean mayBeElsewhere(String name) {
     String start = SpringNames.letters(name);
     return schema().provided().isEmpty()

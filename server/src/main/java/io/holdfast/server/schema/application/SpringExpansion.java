@@ -19,7 +19,9 @@ import java.util.regex.Pattern;
 final class SpringExpansion {
   /** How a reference without a value is handled. */
   enum Mode {
-    /** The expansion fails, as for {@code @Value}. */
+    /**
+     * A reference to an undefined property makes the expansion fail, as it does in {@code @Value}.
+     */
     STRICT,
     /**
      * Like {@link #STRICT}, but used to detect SpEL code that comes from the store. A {@code
@@ -27,9 +29,15 @@ final class SpringExpansion {
      * the application's own files and in literal values, it is disabled.
      */
     STORED_EXPRESSIONS,
-    /** The reference stays as it is, as in Spring's binder. */
+    /**
+     * A reference to an undefined property stays in the text, as it does when Spring binds
+     * {@code @ConfigurationProperties}.
+     */
     LENIENT,
-    /** The reference stays as it is, even if another source may define it. Used for display. */
+    /**
+     * A reference to a property that the store lacks stays in the text, even if a source outside
+     * the store may define it. Used to display values.
+     */
     PLAN
   }
 
@@ -69,7 +77,8 @@ final class SpringExpansion {
   }
 
   private Result expand(String raw, int depth) {
-    // Spring Cloud and Jasypt decrypt these in the application.
+    // A value that starts with {cipher} (Spring Cloud) or ENC( (Jasypt) is encrypted. Only the
+    // application can decrypt it, so its plain text is unknown here.
     if (mode != Mode.PLAN && (raw.startsWith("{cipher}") || raw.startsWith("ENC("))) {
       return new Expansion.Unknown();
     }
@@ -162,7 +171,10 @@ final class SpringExpansion {
         .or(() -> elsewhere ? Optional.of(new Expansion.Unknown()) : Optional.empty());
   }
 
-  /** Returns a property's unexpanded value. A literal one is passed through {@link #harmless}. */
+  /**
+   * Returns a property's value before its references are expanded. If the value is marked as
+   * literal text, {@link #harmless} is applied, so that it is not mistaken for SpEL code.
+   */
   String textOf(StoredProperty property) {
     return property.isLiteral() ? harmless(property.value()) : property.value();
   }

@@ -55,7 +55,10 @@ final class SpringProblems {
     /** The stored values of this name in all spellings, such as {@code a-b} and {@code ab}. */
     final List<StoredClaim> spellings = new ArrayList<>(1);
 
-    /** Whether the binder gets a value from this node, or fails on it. */
+    /**
+     * Whether Spring's configuration binder would use a value at or below this property name, even
+     * if only to reject it as invalid.
+     */
     boolean bound;
 
     Node(List<String> path, StoredClaim first) {
@@ -223,7 +226,8 @@ final class SpringProblems {
         .sorted()
         .findFirst()
         .map(SpelText.Cause::message)
-        // SpEL's null is valid where an empty text is, because Spring converts that to null.
+        // If the whole value is the SpEL expression for null, check it as if it were an empty text.
+        // Spring converts an empty text to null too, so both are valid for the same types.
         .or(
             () ->
                 value.equals(SpelText.NULL) && rule.property().is(Trait.NO_EXPRESSION)
@@ -232,8 +236,9 @@ final class SpringProblems {
   }
 
   /**
-   * Adds a problem. If some layer was not read, marks the property as unchecked instead, because a
-   * value there may solve the problem.
+   * Records that the property {@code name} has the problem described by {@code rule}, provided that
+   * all of the application's layers were read. Otherwise the property is only marked as unchecked,
+   * because a value in an unread layer may solve the problem.
    */
   private void addIfWhole(String name, String rule) {
     problems.add(new Problem(name, config.isWhole() ? rule : PropertyProblems.UNCHECKED, ""));
@@ -376,7 +381,8 @@ final class SpringProblems {
     if (result instanceof Expansion.Text text) {
       String value = text.value();
       Optional<String> broken = whole ? check(rule, value, true) : rule.checkElement(value, false);
-      // An empty element written as list.0 ends the list. Written as list[0], it is an error.
+      // Spring accepts two spellings of a list index. An empty value for hosts.0 just ends the
+      // list, whereas an empty value for hosts[0] is an error.
       if (!whole && !name.endsWith("]") && broken.equals(Optional.of(ValueRule.EMPTY))) {
         return false;
       }
