@@ -61,9 +61,12 @@ public record Plan(
   public record Profile(List<String> profiles, List<Change> changes) {}
 
   /**
-   * The change of one property.
+   * The change of one effective property.
    *
-   * @param flags present for the definitions of feature flags, unless they are masked
+   * @param before empty if the property is new
+   * @param after empty if the property is removed
+   * @param flags if the property's value defines feature flags, how each flag changes; empty for
+   *     other properties, and if the value is masked as a secret
    */
   public record Change(
       String name,

@@ -61,9 +61,12 @@ public interface PlanService {
    * covers the application's own layers and the shared ones. The current schemas apply. If no
    * property differs, the plan's list of applications is empty.
    *
-   * @param former the application with the list of named shared layers that it had before
-   * @param next the application with the list that it has afterwards
-   * @param before the earlier values by full key, without the keys of content types
+   * @param former identifies the application's layers before the change, including the named shared
+   *     layers that it used then
+   * @param next identifies its layers after the change
+   * @param before the earlier values by full key, without the keys that store content types
+   * @param after the later values, in the same form
+   * @param reveal whether to show the values of secrets instead of masking them
    */
   Plan between(
       Caller caller,

@@ -53,10 +53,11 @@ public record Preview(
   }
 
   /**
-   * A refusal or a warning.
+   * A reason for which a write would be refused, or a warning about it.
    *
-   * @param key a key or a prefix; empty for the revision as a whole
-   * @param message names the cause, and neither a value nor a command
+   * @param refusal true if the write would be refused, false for a warning
+   * @param key the key or prefix concerned; empty if the finding is about the whole write
+   * @param message describes the cause. It quotes no stored value, and suggests no command to run
    */
   public record Finding(Kind kind, boolean refusal, String key, String property, String message) {
     public static Finding refusal(Kind kind, String key, String message) {

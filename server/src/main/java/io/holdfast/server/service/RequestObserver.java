@@ -14,10 +14,11 @@ import java.util.Optional;
  */
 public interface RequestObserver {
   /**
-   * Reports a request.
+   * Reports a request that a caller has made.
    *
-   * @param names the names of other objects that the request refers to
-   * @param refusal empty if it succeeded
+   * @param keys the key ranges that the request refers to
+   * @param names what else the request names, such as the log level that it sets
+   * @param refusal the error that the request has failed with; empty if it succeeded
    */
   void observe(
       Caller caller,

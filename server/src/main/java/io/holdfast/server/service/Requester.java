@@ -29,7 +29,10 @@ public record Requester(
     Consumer<String> notes,
     Annotation annotation,
     BiPredicate<String, List<String>> checkedProfiles) {
-  /** Creates a requester whose writes are checked under all profiles. */
+  /**
+   * Creates a requester whose writes are checked against the schemas for every profile, with none
+   * left out.
+   */
   public Requester(
       Caller caller,
       Set<Exemption> exemptions,
@@ -58,8 +61,8 @@ public record Requester(
   }
 
   /**
-   * Returns a copy with another caller and other exemptions. Checks still read values with the
-   * permissions of the original {@code viewer}.
+   * Returns a copy with another caller and other exemptions. The {@link #viewer} stays the same, so
+   * write checks still use only the stored values that the original user may read.
    */
   public Requester as(Caller other, Set<Exemption> granted) {
     return new Requester(other, granted, gone, viewer, notes, annotation, checkedProfiles);

@@ -14,12 +14,12 @@ public interface SecretService {
   record Value(String key, Octets bytes, Optional<String> contentType) {}
 
   /**
-   * Returns which secrets each value holds.
+   * Finds the secrets in some values, and returns one result for each value.
    *
-   * <p>The decision uses the current schemas and secret declarations, and the references in the
-   * given values and in the keys that the caller may read. For a key that the caller may neither
-   * read nor write, only its name and value are used. A value that exceeds a limit is masked as a
-   * whole.
+   * <p>The decision uses the current schemas, and the properties that users have declared secret.
+   * It also follows the {@code ${...}} references in the given values and in the keys that the
+   * caller may read. For a key that the caller may neither read nor write, only its name and value
+   * are used. A value that exceeds a limit of this analysis is masked as a whole.
    *
    * @param root the prefix of the layers, such as {@code config/}; empty lets the store decide
    */

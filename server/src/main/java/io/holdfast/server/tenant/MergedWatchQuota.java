@@ -13,7 +13,10 @@ import java.util.Optional;
 final class MergedWatchQuota implements WatchCheck {
   private static final int RANGES_PER_WATCH = 16;
 
-  /** The first range that the watch has within a tenant's prefix, and the number of such ranges. */
+  /**
+   * The key ranges of one watch that lie within one tenant's prefix: the first of them, and how
+   * many there are.
+   */
   private record Ranges(KeyRange first, long count) {}
 
   private final QuotaEnforcer tenants;

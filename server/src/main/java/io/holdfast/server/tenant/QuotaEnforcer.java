@@ -132,7 +132,10 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
     return quota.asException();
   }
 
-  /** Runs the write check for the quotas of requests and of leases. */
+  /**
+   * Checks a write against the tenant's quota of requests per second and, if it grants a lease,
+   * against the quota of leases. Passes the write on to {@code next} unless it is refused.
+   */
   CompletionStage<Response<CommandResult>> checkRate(WriteRequest write, WriteCheck.Next next) {
     Caller caller = write.caller();
     if (write.command() instanceof Operation operation) {
@@ -320,8 +323,13 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
   }
 
   /**
-   * Whether a write exceeds a quota. A tenant that is full can still change its values, as long as
-   * it does not grow.
+   * Whether a write exceeds a quota. A write that adds nothing never does, so a tenant at its limit
+   * can still change its values.
+   *
+   * @param quota the limit; 0 for none
+   * @param used the tenant's current usage
+   * @param earlier what the preceding writes of the same preview add
+   * @param more what this write adds
    */
   private static boolean exceeds(long quota, long used, long earlier, long more) {
     return quota > 0 && more > 0 && LongMath.saturatedAdd(used + more, earlier) > quota;
@@ -480,8 +488,9 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
     try {
       usage.counted(number, TenantCount.of(tenant.keys(), store::currentRevision, store::inspect));
     } catch (RuntimeException failure) {
-      // One expected failure is that a snapshot has replaced and closed the store. A new count of
-      // the keys has then begun, so giveUp returns false and nothing is logged.
+      // Warn only if this was the latest count of the tenant's keys, which giveUp reports. A count
+      // also fails when a Raft snapshot replaces and closes the store. That is harmless, because a
+      // new count has begun by then.
       if (usage.giveUp(number)) {
         LOGGER.log(
             System.Logger.Level.WARNING,

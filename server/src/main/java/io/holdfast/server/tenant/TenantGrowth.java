@@ -62,8 +62,11 @@ record TenantGrowth(long keys, long bytes) {
     }
 
     /**
-     * Computes the growth of a transaction branch. Its own puts and deletes are certain to run, so
-     * they are counted before those of nested transactions.
+     * Computes how many keys and bytes one branch of a transaction adds to the tenant's usage. The
+     * branch's direct puts and deletes are certain to run with it, so they are counted before those
+     * of nested transactions.
+     *
+     * @param own collects the key ranges that this branch may write
      */
     TenantGrowth branch(List<Operation> operations, KeyRangeSet own) {
       written.push(own);

@@ -38,7 +38,10 @@ final class TenantUsage {
   private final AtomicLong refusals = new AtomicLong();
   private final Set<Long> leases = ConcurrentHashMap.newKeySet();
 
-  /** The number of leases after the last pruning. Accessed only on the Raft loop. */
+  /**
+   * How many leases were left when expired and revoked ones were last removed from the set of
+   * leases. The set is cleaned again when it has doubled. Accessed only on the Raft loop.
+   */
   private long leasesLeft;
 
   private record Change(long revision, long keys, long bytes) {}
@@ -88,8 +91,10 @@ final class TenantUsage {
   }
 
   /**
-   * Stores the counted keys and bytes, and adds the changes that were queued meanwhile. Does
-   * nothing if a newer count has begun.
+   * Takes the result of counting the tenant's keys and bytes, and adds the changes that were queued
+   * during the count. Does nothing if a newer count has begun.
+   *
+   * @param number the sequence number that {@link #beginCount} returned for this count
    */
   synchronized void counted(int number, TenantCount found) {
     if (number != counts) {
@@ -168,7 +173,10 @@ final class TenantUsage {
   }
 
   /**
-   * Prunes the ended leases, and returns how many of those that this member granted still exist.
+   * Returns how many of the leases that this member granted to the tenant still exist, and forgets
+   * the others.
+   *
+   * @param exists tests whether the lease with an ID still exists
    */
   long leases(LongPredicate exists) {
     leases.removeIf(leaseId -> !exists.test(leaseId));

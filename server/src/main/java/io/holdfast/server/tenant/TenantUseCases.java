@@ -55,8 +55,11 @@ public final class TenantUseCases {
   }
 
   /**
-   * Lists the tenants that the caller may see. If the caller may write {@code key}, its tenant is
-   * listed too, with its usage of keys and bytes only.
+   * Lists the tenants that the caller owns, or all for root. The tenant that owns {@code key} is
+   * listed too if the caller may write that key. Of its statistics, only the number of keys and
+   * bytes are then filled in.
+   *
+   * @param key a key whose tenant is of interest; empty for none
    */
   public CompletionStage<Response<List<TenantStats>>> list(Caller caller, byte[] key) {
     return reads.read(

@@ -9,7 +9,9 @@ import java.util.List;
  * @param hosts the host names and addresses that the member advertises to them
  */
 public record Audience(boolean peers, List<String> hosts) {
-  /** Clients that may use any address. */
+  /**
+   * Clients for which no host name is known, so that the certificate's host names are not checked.
+   */
   static final Audience ANY_CLIENT = new Audience(false, List.of());
 
   public Audience {

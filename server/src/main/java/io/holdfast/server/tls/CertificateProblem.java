@@ -40,10 +40,12 @@ public record CertificateProblem(Kind kind, Path file, String detail) {
   }
 
   /**
-   * Whether this problem may be the same as {@code other}, and so is not new. Both must concern the
-   * same file and have the same kind. As an exception, {@code PEER_SETTINGS} is covered by any kind
-   * but {@code HOST}: it is not checked for in a file that has such a problem, so it may have
-   * existed unnoticed.
+   * Whether this problem may have existed already when {@code other} was found, and so does not
+   * count as new. That is the case if both have the same file and kind.
+   *
+   * <p>It is also the case if this is a {@code PEER_SETTINGS} problem, and {@code other} is a
+   * problem of the same file with any kind but {@code HOST}. A file with such a problem is not
+   * checked for {@code PEER_SETTINGS}, so that one may have gone unnoticed.
    */
   boolean isCoveredBy(CertificateProblem other) {
     return file.equals(other.file)

@@ -32,9 +32,10 @@ final class CertificateReview {
   }
 
   /**
-   * The outcome of a reload.
+   * The decision which TLS files to use after some have changed on disk.
    *
-   * @param refused why not all of the new files are used; empty if they are
+   * @param files the files to use from now on, which may mix current and changed ones
+   * @param refused the problems for which changed files were not taken; empty if all were
    */
   record Choice(TlsFiles files, List<CertificateProblem> refused) {}
 
@@ -184,8 +185,9 @@ final class CertificateReview {
     }
 
     /**
-     * Checks that members with the same settings would accept this as a client certificate. Skipped
-     * if the file already has a problem other than a missing host name.
+     * Checks that peers would accept this certificate when this member connects to them as a TLS
+     * client, assuming that they have this member's TLS settings. Skipped if the certificate's file
+     * already has a problem other than a missing host name.
      */
     void asCaller(CallerTrust trust) {
       if (found.stream().anyMatch(one -> one.file().equals(file) && one.kind() != Kind.HOST)) {

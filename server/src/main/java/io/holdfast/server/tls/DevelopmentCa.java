@@ -114,8 +114,12 @@ public final class DevelopmentCa {
   }
 
   /**
-   * Issues a member's certificate into the given files, with a label as the subject's
-   * organizational unit.
+   * Issues a member's certificate, and writes it and its private key to {@code files}.
+   *
+   * @param name the common name (CN) of the subject
+   * @param label the organizational unit (OU) of the subject
+   * @param hosts the host names and addresses that the certificate is valid for
+   * @param days how long it is valid
    */
   public KeyFiles issueToMember(
       KeyFiles files, String name, String label, List<String> hosts, int days) {

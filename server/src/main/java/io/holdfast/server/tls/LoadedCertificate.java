@@ -58,7 +58,10 @@ public record LoadedCertificate(Kind kind, Path file, Instant end) {
   }
 
   /**
-   * Returns the expiry for the port of {@code clients} or {@code peers}, without the file's path.
+   * Returns when this certificate expires, labeled with what it is used for, such as {@code peers
+   * CA}. Unlike this record, the result does not contain the path of the certificate file.
+   *
+   * @param port the port that uses the certificate: the string {@code clients} or {@code peers}
    */
   public CertificateExpiry expiry(String port) {
     return new CertificateExpiry(port + kind.suffix, end);

@@ -17,10 +17,12 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The contents of one port's TLS files.
+ * The parsed contents of one port's TLS files.
  *
+ * @param own the certificate and key that the port presents as a server
+ * @param asClient the certificate and key for outgoing connections
  * @param trusted the CAs that the member trusts; empty for the system's
- * @param expected the CAs that clients trust; empty if they are unknown
+ * @param expected the CAs that this port's clients are known to trust; empty if they are unknown
  */
 record TlsFiles(
     Identity own,
@@ -29,7 +31,12 @@ record TlsFiles(
     List<X509CRL> revoked,
     List<X509Certificate> expected) {
 
-  /** Reads the files. Throws a {@link StartupException} that names an unusable one. */
+  /**
+   * Reads the certificates, keys, CAs and revocation lists of one port.
+   *
+   * @param own the files of the port's own certificate and private key
+   * @throws StartupException naming a file that is unusable
+   */
   static TlsFiles read(TlsOptions options, KeyFiles own, Audience audience) {
     Identity identity = Identity.read(own);
     Path expected = own.certificate().resolveSibling(TlsMaterial.CLIENT_PORT_CA);

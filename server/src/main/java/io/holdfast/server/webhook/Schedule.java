@@ -186,6 +186,9 @@ final class Schedule {
   /**
    * Records a failed delivery, and pauses or disables the webhook if the kind of failure requires
    * it.
+   *
+   * @param now the current time in milliseconds
+   * @param mayStore whether all members support storing failure state, such as retries and pauses
    */
   void failed(Failure failure, long now, boolean mayStore) {
     sinceMillis = error.isEmpty() ? now : sinceMillis;

@@ -32,9 +32,9 @@ public final class WebhookFeature implements ServerFeature {
           if (!(write.command() instanceof Operation operation) || !changesWebhook(operation)) {
             return next.proceed(write);
           }
-          // Require root of the user who asked for the write, which is viewer(). Checking caller()
-          // would not do: when a rollout writes a draft's changes, it adds the root role to
-          // caller().
+          // Only root may change webhooks. Check viewer(), which is the user who asked for the
+          // write. Checking caller() would not do: when a rollout writes a draft's changes,
+          // caller() has the root role added.
           checkRoot(context, write.requester().viewer());
           return context
               .replica()

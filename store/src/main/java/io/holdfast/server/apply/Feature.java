@@ -27,7 +27,8 @@ public enum Feature {
    */
   ROLLOUTS(FeatureLevel.SCHEMAS, "drafts and rollouts"),
   /**
-   * The history of applications. Older members would record nothing, and cannot read its command.
+   * The change history of applications. Older members would record no history, and cannot read the
+   * Raft command that manages it.
    */
   HISTORY(FeatureLevel.HISTORY, FeatureLevel.HISTORY.features()),
   /**
@@ -77,7 +78,10 @@ public enum Feature {
    * reject them.
    */
   EXACT_PASSWORDS(FeatureLevel.SHARED_LAYERS, "passwords that are not in Unicode form NFKC"),
-  /** Automatic restarts. An older member cannot read the record of such a rollout. */
+  /**
+   * Rollouts that restart application instances automatically. An older member cannot read the
+   * stored record of a rollout with this option.
+   */
   RESTARTS(FeatureLevel.RESTARTS, "automatic restarts");
 
   private final FeatureLevel level;

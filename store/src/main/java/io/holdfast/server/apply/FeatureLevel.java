@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 public enum FeatureLevel {
   /** The etcd API, which every release supports. */
   BASE(0, "", "etcd's API"),
-  /** A permission on a key also covers its content type. */
+  /** A permission on a key also covers the separate key that stores its content type. */
   CONTENT_TYPES(1, "+companions", "permissions on content types"),
   /** Tenants, included roles, privileges and the guest role. */
   ROLES(2, "+roles+companions", "tenants, included roles and privileges"),
@@ -58,8 +58,9 @@ public enum FeatureLevel {
   private final int number;
 
   /**
-   * The suffix that marks this level in the version that a member reports. It ends with the
-   * suffixes that earlier releases look for, and the whole version must fit in 32 characters.
+   * The text that a member of this level appends to the version that it reports to its peers, such
+   * as {@code +roles+companions}. It ends with the suffixes of earlier levels, because earlier
+   * releases recognize only those. The version with its suffix must fit in 32 characters.
    */
   private final String suffix;
 

@@ -169,7 +169,11 @@ public final class WriteCost {
     }
   }
 
-  /** Returns the bytes of the values that the query finds. */
+  /**
+   * Runs a range query to count its cost, and returns the total size of the values that it reads.
+   *
+   * @param returned whether the write's response includes the result; false for a comparison
+   */
   private long read(RangeQuery query, boolean returned) {
     ReadBudget budget = new ReadBudget(ReadBudget.BYTES_MAX, false, () -> {});
     ResultMeter size =

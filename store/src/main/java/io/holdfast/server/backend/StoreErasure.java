@@ -20,7 +20,9 @@ import org.h2.mvstore.SFChunk;
 public final class StoreErasure {
   /** The outcome of one call of {@link StoreErasure#step}. */
   public enum Step {
-    /** The step wrote up to about {@link #STEP_BYTES}. */
+    /**
+     * The erasure has made progress, writing up to about {@link #STEP_BYTES}, and needs more steps.
+     */
     WORKED,
     /**
      * The erasure has to wait for an fsync, for old chunks to pass their retention time, or for a
@@ -31,7 +33,10 @@ public final class StoreErasure {
      * A chunk of the file, written by an earlier release, is too large to be moved with this heap.
      */
     NEEDS_MEMORY,
-    /** The file durably holds nothing that was removed before the erasure began. */
+    /**
+     * The erasure is complete and synced to disk. The store file no longer contains any record that
+     * was removed before the erasure began.
+     */
     DONE
   }
 
@@ -43,7 +48,10 @@ public final class StoreErasure {
   private final LongSupplier syncedCommits;
   private final long oldVersion;
 
-  /** The next block of free space to overwrite; empty when all of it has been overwritten. */
+  /**
+   * The block of the store file from which to continue overwriting free space with zeros; empty
+   * once the end of the file is reached.
+   */
   private OptionalLong nextBlock = OptionalLong.of(0);
 
   private long awaitedCommit;
@@ -58,10 +66,11 @@ public final class StoreErasure {
   }
 
   /**
-   * Performs the next step of the erasure.
+   * Performs the next step of the erasure: moves live data out of the old chunks of the store file
+   * or, once those are gone, overwrites free space.
    *
-   * @param growthBytesMax how many bytes of emptied chunks may wait to be freed before moving
-   *     pauses, which limits the growth of the file
+   * @param growthBytesMax limits the growth of the file. Moving pauses while the old chunks that
+   *     are empty but not yet freed take more than this many bytes
    * @throws BackendFailure when the file cannot be read or written: the process must end
    */
   public Step step(long growthBytesMax) {

@@ -25,7 +25,10 @@ public final class KeyRing {
   private volatile Map<String, ValueKey> keys = Map.of();
   private volatile Optional<String> first = Optional.empty();
 
-  /** The end of the message about a missing key, used if there is no key source. */
+  /**
+   * The end of the error message about a missing encryption key, for when neither a key file nor a
+   * key command is configured. It tells the user how to supply the key.
+   */
   private final String withoutSource;
 
   private KeyRing(Optional<KeySource> source, String withoutSource) {
@@ -39,7 +42,10 @@ public final class KeyRing {
         Optional.empty(), "this member does not have: start it with --encryption-key-file");
   }
 
-  /** Returns the empty key ring of an offline command that was given no keys. */
+  /**
+   * Returns an empty key ring for a CLI command that reads files without a server and was given no
+   * encryption keys. Its error for a missing key names the flags to pass.
+   */
   public static KeyRing emptyOfCommand() {
     return new KeyRing(
         Optional.empty(),

@@ -29,7 +29,10 @@ public final class EarlierVersions {
     this.upTo = upTo;
   }
 
-  /** The revision to compact to; 0 if none of the included versions can be read any more. */
+  /**
+   * Returns the lowest revision at which a compaction removes all old key versions that were
+   * selected with {@code include}. Returns 0 if there are none, or they are compacted already.
+   */
   public long compactionRevision() {
     return revision > store.compactRevision() ? revision : 0;
   }

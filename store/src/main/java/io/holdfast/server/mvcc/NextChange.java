@@ -37,8 +37,11 @@ final class NextChange implements KeyTree.Visitor {
   }
 
   /**
-   * Returns whether a leaf of the index has no change since {@code fromRevision} and can be
-   * skipped. A skipped leaf counts as one key toward {@link #KEYS_MAX}.
+   * Returns whether a leaf of the key index can be skipped, because none of its keys has changed at
+   * or after {@code fromRevision}. The search examines at most {@link #KEYS_MAX} keys, and a
+   * skipped leaf counts as one.
+   *
+   * @param newestRevision the revision of the latest change in the leaf
    */
   @Override
   public boolean skipsLeaf(long newestRevision) {

@@ -23,7 +23,10 @@ public final class PairVisitor implements ResultMeter {
     this.visitor = visitor;
   }
 
-  /** Creates a visitor without limits on work or memory, for a read in key order. */
+  /**
+   * Creates a {@link PairVisitor} that passes each key-value pair to {@code visitor}, without
+   * limits on work or memory. Use it for a range read that is sorted by key.
+   */
   public static PairVisitor of(Consumer<KeyValue> visitor) {
     return new PairVisitor(bytes -> {}, bytes -> {}, visitor);
   }

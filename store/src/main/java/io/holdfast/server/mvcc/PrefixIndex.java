@@ -43,14 +43,17 @@ public final class PrefixIndex<T> {
     return byPrefix.getOrDefault(prefix, List.of());
   }
 
-  /** Returns an item once for each of its prefixes that overlaps the keys. */
+  /**
+   * Returns the items that have a key prefix that overlaps the range. An item with several such
+   * prefixes appears once for each.
+   */
   public List<T> overlapping(KeyRange keys) {
     List<T> found = new ArrayList<>();
     prefixesOf(keys).forEach(prefix -> found.addAll(itemsOf(prefix)));
     return found;
   }
 
-  /** The prefixes that overlap the keys, in order. */
+  /** Returns the indexed prefixes that match at least one key of the range, in ascending order. */
   public Iterable<byte[]> prefixesOf(KeyRange keys) {
     if (byPrefix.isEmpty() || keys.isEmpty()) {
       return List.of();

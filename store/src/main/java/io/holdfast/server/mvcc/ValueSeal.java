@@ -44,8 +44,10 @@ public interface ValueSeal {
   /**
    * Decrypts a value.
    *
-   * @throws IllegalArgumentException if the value was sealed for another key, is corrupt, or needs
-   *     an encryption key that this member does not have
+   * @param key the store key that the value belongs to, not an encryption key
+   * @param sealed the encrypted value
+   * @throws IllegalArgumentException if the value was encrypted for another store key, is corrupt,
+   *     or needs an encryption key that this member does not have
    */
   byte[] open(byte[] key, byte[] sealed);
 }

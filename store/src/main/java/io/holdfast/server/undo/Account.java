@@ -16,7 +16,11 @@ import java.util.TreeSet;
  * {@link Ledger} for each of its layers.
  */
 final class Account {
-  /** The kind of an account. Accounts of different kinds can have the same prefix. */
+  /**
+   * What an account of the undo log's space stands for: the whole log, a tenant, a group of deleted
+   * applications, or one application. A tenant and an application can have the same key prefix, so
+   * the kind is needed to distinguish them.
+   */
   enum Kind {
     LOG,
     TENANT,
@@ -44,10 +48,17 @@ final class Account {
   final Name name;
   final Map<Name, Account> children = new HashMap<>();
 
-  /** The children by size; the last is the first from which bytes are evicted. */
+  /**
+   * The child accounts in ascending order of their bytes in the undo log. When the log is too
+   * large, history is evicted from the last, which is the largest.
+   */
   final NavigableSet<Account> byBytes = new TreeSet<>(BY_BYTES);
 
-  /** The children by number of layers; the last is the first from which a layer is evicted. */
+  /**
+   * The child accounts in ascending order of their number of layers. When the undo log has too many
+   * layers, the last is the first candidate to lose one. A group of deleted applications is instead
+   * sorted so that the earliest deletion comes last.
+   */
   final NavigableSet<Account> byLayers;
 
   final NavigableSet<Ledger> bySize = new TreeSet<>(Ledger.BY_SIZE);
@@ -88,8 +99,8 @@ final class Account {
   }
 
   /**
-   * Adds bytes and layers to this account and its ancestors. An account left without layers is
-   * removed.
+   * Adds to the bytes and layers that this account and its ancestors use in the undo log. Negative
+   * numbers subtract. An account that is left without layers is removed from its parent.
    */
   void charge(long moreBytes, int moreLayers) {
     if (parent == null) {

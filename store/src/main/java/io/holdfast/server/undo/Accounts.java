@@ -27,8 +27,9 @@ final class Accounts {
   private static final Key RESERVED = Key.of("holdfast/");
 
   /**
-   * The most layers that a typical application has. When the undo log has too many layers, an
-   * account is not singled out for having the most of them unless it has more than this.
+   * The most layers that a typical application has. When the undo log has too many layers, it
+   * evicts from the tenant or application with the most layers only if that has more than this
+   * number.
    */
   private static final int FEW_LAYERS = 32;
 
@@ -48,8 +49,9 @@ final class Accounts {
   private final Map<Key, Long> deleted = new HashMap<>();
 
   /**
-   * The applications that may have lost their last key, with the revision of the last delete.
-   * Whether they have is checked only before history is evicted.
+   * The applications from which keys were deleted, and which may have none left. Each prefix maps
+   * to the revision of the last delete. Whether any keys remain is checked only when history has to
+   * be evicted.
    */
   private final NavigableMap<Key, Long> unchecked = new TreeMap<>();
 
@@ -126,7 +128,10 @@ final class Accounts {
     }
   }
 
-  /** Notes that an application may have lost its last key. */
+  /**
+   * Notes that keys of an application were deleted at a revision, so that it may have none left.
+   * {@link #findDeleted} checks that later.
+   */
   void markUnchecked(Key application, long revision) {
     if (applications.containsKey(application) && !deleted.containsKey(application)) {
       unchecked.put(application, revision);
@@ -134,7 +139,7 @@ final class Accounts {
     }
   }
 
-  /** Notes that an application has a key. */
+  /** Stops treating an application as deleted, or as possibly deleted. */
   void markPresent(Key application) {
     boolean wasDeleted = deleted.remove(application) != null;
     if (unchecked.remove(application) != null || wasDeleted) {
@@ -177,7 +182,8 @@ final class Accounts {
   }
 
   /**
-   * Returns the layer to evict bytes from, by descending into the largest account at each level.
+   * Returns the layer whose history is evicted when the undo log is too large. It is the largest
+   * layer of the account that is found by taking the largest tenant or application at each level.
    */
   Ledger largest() {
     Account account = log;
@@ -207,8 +213,11 @@ final class Accounts {
   }
 
   /**
-   * Chooses the child account that loses a layer's history; never one with fewer layers than the
-   * average. {@code own} is the child that the new layer belongs to, or null.
+   * Chooses which child of an account must give up the history of a layer, to make room for a new
+   * layer. It never chooses a child with fewer layers than the average.
+   *
+   * @param above the parent account, such as the whole undo log or a tenant
+   * @param own the child that the new layer belongs to, or null
    */
   private Account yielding(Account above, Account own) {
     Account largest = above.byLayers.last();
@@ -218,9 +227,9 @@ final class Accounts {
         || largest.layers > Math.max(share(above), FEW_LAYERS)) {
       return largest;
     }
-    // No account has especially many layers, as when a client creates many small applications.
-    // Evict deleted applications first and then the newest, so that established ones keep their
-    // history.
+    // No tenant or application here has especially many layers, as when a client creates many small
+    // applications. So evict the history of deleted applications first, and then that of the newest
+    // layers. Established applications keep theirs.
     Account unused = above.children.get(Account.Name.DELETED);
     if (unused != null && unused.layers >= share(above)) {
       return unused;

@@ -1,11 +1,11 @@
 package io.holdfast.server.undo;
 
 /**
- * When and why a write was made.
+ * When and why a write was made, as shown in the history of an application.
  *
- * @param timeMillis the time on the clock of the member that proposed it; 0 if unknown
- * @param message the writer's message
- * @param origin the cause that the server knows, such as the rollout that the write completes
+ * @param timeMillis the time on the clock of the member that proposed the write; 0 if unknown
+ * @param message the writer's description of the change, like a commit message
+ * @param origin a cause that the server adds itself, such as the rollout that the write completes
  * @param reserve whether the write is accepted even if the store is full; this is kept in the Raft
  *     log, but not in the history
  */

@@ -21,8 +21,9 @@ record Handover(long revision, SortedMap<String, Long> roles) {
   static final Handover NONE = new Handover(0, Collections.emptySortedMap());
 
   /**
-   * Returns the state after another change of tenant at revision {@code now}. The roles in {@code
-   * readers} keep access to the history that they could already see.
+   * Returns the access rules that apply after the prefix passes to yet another tenant. History up
+   * to revision {@code now} becomes hidden, but the roles in {@code readers} keep access to the
+   * part that they could already see.
    */
   Handover next(long now, Collection<String> readers) {
     SortedMap<String, Long> kept = new TreeMap<>();

@@ -42,7 +42,10 @@ final class Ledger {
   /** Whether keys were deleted since the layer was last seen to have some. */
   boolean mayBeEmpty;
 
-  /** The account that this ledger is charged to. It is not persisted. */
+  /**
+   * The {@link Account} whose usage of the undo log includes this layer's history, normally that of
+   * its application. It is not persisted.
+   */
   Account account;
 
   Ledger(Key layer, long created, long floor) {

@@ -111,18 +111,21 @@ final class Ledgers {
     if (!accounts.evictsByOwner()) {
       forget(application, UndoTable.FLOOR, floor);
     } else if (!exists(txn, application)) {
-      // The application has no keys left, so drop its record. If the running transaction has just
-      // deleted the keys, readers still see them. In that case, record that nothing before this
-      // revision can be restored.
+      // The application has neither keys nor history left, so drop the record of its oldest
+      // restorable revision. If the running transaction has just deleted the keys, readers still
+      // see them. In that case, record that nothing before this revision can be restored.
       boolean visible = table.creationOfAKey(application).isPresent();
       forget(application, UndoTable.FORGOTTEN, visible ? revision : floor);
     }
   }
 
   /**
-   * Removes an application's record of its oldest restorable revision. The application then falls
-   * back to a default that all applications without a record share. So that default is raised to at
-   * least {@code floor}, or evicted history would appear restorable.
+   * Removes the record of an application's oldest restorable revision. The application then falls
+   * back to a default that applications without a record share. That default is raised to at least
+   * {@code floor}, because evicted history would otherwise appear restorable.
+   *
+   * @param sharedFloor which default to raise: {@code UndoTable.FLOOR}, or
+   *     {@code UndoTable.FORGOTTEN} for applications without keys
    */
   private void forget(Key application, byte sharedFloor, long floor) {
     long before = table.revision(sharedFloor, UndoTable.NO_NAME).orElseThrow();
@@ -131,8 +134,9 @@ final class Ledgers {
   }
 
   /**
-   * Marks the applications that may have been deleted. Called once, when the undo log begins to
-   * evict by tenant and application.
+   * Marks each application that may have no keys left, so that it is checked before history is
+   * evicted. Called once, when the undo log switches from evicting by layer to evicting by tenant
+   * and application.
    */
   void markPossiblyDeleted() {
     for (Ledger ledger : byLayer.values()) {
@@ -214,7 +218,7 @@ final class Ledgers {
     markUnsaved(ledger);
   }
 
-  /** Sets the revisions of the newest entry. */
+  /** Records the first and the last revision that a layer's newest undo log entry covers. */
   void setNewest(Ledger ledger, long first, long last) {
     boolean indexed = ledger.mayBeEmpty && ledger.account.possiblyEmpty.remove(ledger);
     ledger.newestFirst = first;

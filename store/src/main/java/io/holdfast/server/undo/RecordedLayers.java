@@ -7,12 +7,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Determines the layers in whose history a key is recorded. A layer's prefix is a root followed by
- * {@code NAME[,PROFILE]/}, as in {@code config/shop,prod/}. The root ends at the key's first {@code
- * config/} folder, or is one of the configured roots. This works on bytes, because it runs for
- * every write.
+ * Determines which layers a key belongs to, so that the undo log can record its changes there.
  *
- * @param roots the further root prefixes that were configured
+ * <p>A layer's prefix is a root followed by {@code NAME[,PROFILE]/}, as in
+ * {@code config/shop,prod/}. The root is the start of the key up to its first path segment
+ * {@code config/}, or one of the configured roots. This works on bytes, because it runs for every
+ * write.
+ *
+ * @param roots the root prefixes that were configured in addition to the default
  */
 public record RecordedLayers(List<Key> roots) {
   /**
@@ -36,7 +38,8 @@ public record RecordedLayers(List<Key> roots) {
   }
 
   /**
-   * Whether a root prefix ends with its first {@code config/} folder, and so is always recorded.
+   * Whether history under a root prefix is recorded without being configured. That is so if its
+   * last path segment, and no earlier one, is {@code config/}, as in {@code team/config/}.
    */
   static boolean isDefault(Key root) {
     return endOfDefaultRoot(root.bytes()) == root.bytes().length;

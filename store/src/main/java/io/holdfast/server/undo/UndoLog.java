@@ -51,10 +51,11 @@ public final class UndoLog {
   private UndoEntry entry;
 
   /**
-   * Loads the undo log from the bucket.
+   * Loads the undo log from a bucket of the store.
    *
-   * @param tenantOf returns the prefix of the tenant that owns a layer
-   * @param writer given a revision, returns the entry that names the user, time and message of the
+   * @param seal encrypts and decrypts the log's records
+   * @param tenantOf given a layer's prefix, returns the prefix of the tenant that owns it, if any
+   * @param writer given a revision, creates its log entry, with the user, time and message of the
    *     command that is being applied
    */
   public UndoLog(
@@ -200,7 +201,8 @@ public final class UndoLog {
   }
 
   /**
-   * Completes the entries of a transaction; called before each transaction that has written ends.
+   * Completes and saves the undo log entries of a transaction. It is called just before the end of
+   * each transaction that has written a key.
    */
   public void ending(WriteTxn txn) {
     if (entry == null) {
@@ -223,9 +225,10 @@ public final class UndoLog {
   }
 
   /**
-   * Merges a revision that writes only unchanged values into the layer's newest entry, and returns
-   * whether it did. That requires the same writer, and no change in the application since that
-   * entry began. Without this, a job that regularly rewrites all keys would evict the real history.
+   * Tries to merge a revision that only rewrites unchanged values into the layer's newest undo log
+   * entry, and returns whether it did. Both must have the same user and message, and no value of
+   * the application may have changed since that entry began. Without this merging, a job that
+   * regularly rewrites all keys would evict the real history.
    */
   private boolean extend(Ledger ledger) {
     if (ledger.entries == 0
@@ -248,8 +251,9 @@ public final class UndoLog {
   public void handOver(Key prefix, AuthState auth, Optional<String> newOwner) {
     if (ledgers.hasEntriesIn(KeyRange.prefix(prefix.bytes()))) {
       Map<String, Role> roles = new TreeMap<>(auth.roles());
-      // The new owner's role is usually created just before its tenant. If no user has it yet, it
-      // has not seen the history, and gets no access.
+      // Roles that can read the prefix keep access to its old history. Exclude the new tenant's
+      // owner role if no user has it yet: it was probably just created for this tenant, and nobody
+      // has seen the history through it.
       newOwner
           .filter(
               role -> auth.users().values().stream().noneMatch(user -> user.roles().contains(role)))

@@ -91,7 +91,12 @@ public final class UndoTable {
         && (RecordedLayers.isDefault(root) || revision(ROOT, root).isPresent());
   }
 
-  /** The layers of an application that have changed, including deleted ones. */
+  /**
+   * Returns the prefixes of an application's layers for which the undo log tracks changes,
+   * including layers whose keys were all deleted.
+   *
+   * @param application the application's prefix, such as {@code config/shop/}
+   */
   public List<Key> layersOf(Key application) {
     List<Key> layers = new ArrayList<>();
     if (bucket.get(key(LEDGER, application)).isPresent()) {
@@ -114,8 +119,8 @@ public final class UndoTable {
   }
 
   /**
-   * Returns the oldest restorable revision for those of an application's layers that {@link
-   * #layersOf} does not list.
+   * Returns the oldest revision to which an application's layers can be restored if the undo log
+   * tracks no changes for them. These are the layers that {@link #layersOf} does not list.
    */
   public long floorOfOtherLayers(Key application) {
     return Math.max(inheritedFloor(application), since(application));
@@ -161,7 +166,10 @@ public final class UndoTable {
     return RecordedLayers.isDefault(root) ? 0 : revision(ROOT, root).orElse(Long.MAX_VALUE);
   }
 
-  /** The layers with a prefix that have changed, including deleted ones. */
+  /**
+   * Returns the prefixes of the layers that start with {@code prefix} and for which the undo log
+   * tracks changes, including layers whose keys were all deleted.
+   */
   public List<Key> layersUnder(Key prefix) {
     List<Key> layers = new ArrayList<>();
     forEach(LEDGER, prefix, (layer, record) -> layers.add(layer));
@@ -241,8 +249,10 @@ public final class UndoTable {
   }
 
   /**
-   * Hides the existing history under a prefix. Those of the given roles that can read a key under
-   * the prefix keep their access.
+   * Hides the history so far under a prefix, because the prefix passes to another tenant.
+   *
+   * @param roles the roles that keep their access, provided that they can read a key under the
+   *     prefix
    */
   void handOver(Key prefix, Collection<Role> roles) {
     KeyRange keys = KeyRange.prefix(prefix.bytes());
@@ -365,8 +375,10 @@ public final class UndoTable {
   }
 
   /**
-   * Adds a key's earlier state to an entry, unless the entry already has that key. Returns the
-   * bytes added, as counted toward the limits of the undo log.
+   * Stores the state that a key had before a change, unless the undo log entry already has one for
+   * that key. Returns the bytes added, as counted toward the limits of the undo log.
+   *
+   * @param firstRevision the first revision of the entry, which identifies it within the layer
    */
   long add(Key layer, long firstRevision, Key changed, Undo undo) {
     int layerBytes = layer.bytes().length;

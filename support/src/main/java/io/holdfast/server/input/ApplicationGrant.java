@@ -29,7 +29,7 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
   private static final int PROFILES_MAX = 32;
   private static final int NAME_CHARS_MAX = 200;
 
-  /** What the role's users do. */
+  /** The kind of access to an application, which determines the permissions that are granted. */
   public enum Kind {
     INSTANCE,
     COORDINATOR,

@@ -31,7 +31,7 @@ public final class Quantity {
         return time;
       }
     } catch (DateTimeException none) {
-      // Reported below, like a negative duration.
+      // Fall through to the IllegalArgumentException that a negative duration also gets.
     }
     throw new IllegalArgumentException(text + " is not a valid duration; use 30m, 1h or 7d");
   }

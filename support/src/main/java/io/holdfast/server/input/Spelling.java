@@ -30,7 +30,10 @@ public final class Spelling {
     sorted = positions.keySet().stream().sorted().toArray(String[]::new);
   }
 
-  /** Returns the word nearest to a name, using an index that is built for this one search. */
+  /**
+   * Returns the word that needs the fewest single-letter edits to match {@code name}, or empty if
+   * all need more than {@code distanceMax}. This indexes the words for one search only.
+   */
   public static Optional<String> nearest(String name, Collection<String> words, int distanceMax) {
     return new Spelling(words).nearest(name, distanceMax);
   }

@@ -17,12 +17,14 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * A webhook as it is stored (docs/adr/0093). Its URL and its signing secret appear in no message.
+ * The stored definition of a webhook (docs/adr/0093). Its URL and its signing secret are never
+ * quoted in a message.
  *
- * @param target the prefix of the only application whose events it receives; empty for all
- * @param console the console's address, with its trailing slash
- * @param profiles the only profiles whose events it receives, besides those of the base layers;
- *     empty for all
+ * @param target the key prefix of the only application whose events it receives, such as
+ *     {@code config/shop/}; empty for all applications
+ * @param console the URL of Holdfast's web console, with a trailing slash
+ * @param profiles the profiles whose events it receives; empty for all. Events of layers without a
+ *     profile are always received
  */
 public record Webhook(
     URI url,
@@ -130,8 +132,8 @@ public record Webhook(
   }
 
   /**
-   * Returns whether this webhook receives an event. One that subscribes to rollbacks also gets
-   * failed restarts and restores.
+   * Returns whether this webhook receives an event. A subscription to {@code rolled-back} also
+   * includes the events {@code restart-failed} and {@code restore-failed}.
    */
   public boolean wants(String event) {
     return events.contains(event) || (isFailedUndo(event) && events.contains(ROLLED_BACK));
@@ -181,8 +183,11 @@ public record Webhook(
   }
 
   /**
-   * Decodes a stored value of a known format. The reader gets an empty string for a missing field,
-   * and throws for an invalid one.
+   * Decodes a stored value that is in the syntax of a properties file. Returns empty if it is
+   * malformed, or if its field "format" is not one of {@code formats}.
+   *
+   * @param reader builds the result from a function that returns a field by name, or an empty
+   *     string for a missing field. It throws an IllegalArgumentException for an invalid field
    */
   static <T> Optional<T> read(
       String text, List<String> formats, Function<UnaryOperator<String>, T> reader) {

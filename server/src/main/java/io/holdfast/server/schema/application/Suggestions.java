@@ -22,7 +22,12 @@ final class Suggestions {
   private static final int NAME_CHARS_MAX = 300;
   private static final long STEPS_PER_CHAR = 20;
 
-  /** Declared names that have their wildcards in the same segments, indexed for a fuzzy search. */
+  /**
+   * The declared property names that have wildcards at the same positions, such as {@code db.*.url}
+   * and {@code db.*.user}, indexed for a fuzzy search.
+   *
+   * @param byLetters each name, keyed by its lowercase letters and digits
+   */
   private record Group(List<String> wildcards, Map<String, String> byLetters, Spelling spelling) {}
 
   /**
@@ -45,7 +50,12 @@ final class Suggestions {
         });
   }
 
-  /** Returns the wildcard of each segment of a name: {@code *}, {@code [*]} or an empty string. */
+  /**
+   * Returns where a declared property name has wildcards, with one element per dot-separated
+   * segment: {@code *} for any map key, {@code [*]} for any list index, or an empty string. For
+   * example, {@code db.*.url} gives {@code ["", "*", ""]}. A name without wildcards gives an empty
+   * list.
+   */
   private static List<String> wildcardsOf(String name) {
     return name.contains("*")
         ? PropertyName.segments(name).stream()
@@ -89,7 +99,10 @@ final class Suggestions {
     return NOT_A_LETTER.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the name with wildcards in the place of its map keys and indexes. */
+  /**
+   * Joins the segments of a property name, replacing those at the positions of {@code wildcards}.
+   * For example, {@code [db, main, url]} with {@code ["", "*", ""]} gives {@code db.*.url}.
+   */
   private static String masked(List<String> given, List<String> wildcards) {
     StringJoiner name = new StringJoiner(".");
     for (int i = 0; i < given.size(); i++) {
@@ -103,7 +116,11 @@ final class Suggestions {
     return name.toString();
   }
 
-  /** Returns the pattern with the name's map keys and indexes in the place of its wildcards. */
+  /**
+   * Replaces the wildcards of a declared name with the map keys and list indexes from the segments
+   * in {@code given}. For example, {@code db.*.url} with {@code [db, main, ulr]} gives
+   * {@code db.main.url}.
+   */
   private static String filledIn(String pattern, List<String> given) {
     List<String> segments = new ArrayList<>(PropertyName.segments(pattern));
     for (int i = 0; i < segments.size(); i++) {

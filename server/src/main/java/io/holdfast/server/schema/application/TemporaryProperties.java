@@ -13,8 +13,11 @@ import java.util.stream.Stream;
  */
 public record TemporaryProperties(PendingRestore restore, List<String> names) {
   /**
-   * Finds the properties that undoing a temporary change would alter. {@code profiles} has the
-   * highest precedence first.
+   * Finds the properties of an application that will change when a temporary change is undone.
+   *
+   * @param stored the application with its currently stored keys
+   * @param profiles the active profiles, highest precedence first
+   * @param restore the writes that will undo the temporary change
    */
   public static TemporaryProperties of(
       Application stored, List<String> profiles, PendingRestore restore) {

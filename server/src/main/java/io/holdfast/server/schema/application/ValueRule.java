@@ -64,7 +64,8 @@ final class ValueRule {
   }
 
   private static Optional<LinearPattern> linear(String expression) {
-    // RE2 reads Java's nested classes and intersections as ordinary characters.
+    // Skip patterns that may have a nested character class or an intersection, as in [a-z&&[^x]].
+    // The RE2 engine would read that Java syntax as ordinary characters, and match differently.
     if (expression.contains("&&") || expression.matches("(?s).*\\[[^\\]]*\\[.*")) {
       return Optional.empty();
     }

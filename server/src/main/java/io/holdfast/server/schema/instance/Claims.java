@@ -43,6 +43,9 @@ public record Claims(
   /**
    * Returns a property's state on the instance, such as applied or pending. For a deleted property,
    * returns empty unless the instance has rejected the deletion or needs a restart for it.
+   *
+   * @param source where the property is stored; empty if it was deleted
+   * @param delivery whether the instance has received the stored value
    */
   Optional<Verdict> stateOf(String name, Optional<PropertyTable.Source> source, Delivery delivery) {
     if (source.isPresent() && hasStates && delivery == Delivery.PENDING) {

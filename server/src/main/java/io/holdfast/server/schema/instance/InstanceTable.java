@@ -60,14 +60,19 @@ public record InstanceTable(
       boolean selected,
       String layersProblem) {}
 
-  /** The state of a property on some instances. {@code set} is an index into "sets". */
+  /**
+   * The state that a property has on a set of instances.
+   *
+   * @param set the index of that set of instances in {@link InstanceTable#sets}
+   */
   public record PropertyState(String property, Claims.Verdict verdict, int set) {}
 
   /**
-   * Reads the reports of one application, or of all.
+   * Builds the table from the status reports that running instances have written to the store.
    *
-   * @param properties the properties whose states are wanted, on the instances that read their
-   *     layers
+   * @param application the name of the application whose reports are read; empty for all
+   * @param properties if present, the table also has the state of each of these properties, for the
+   *     instances that read exactly the layers that the properties were resolved from
    */
   public static InstanceTable of(
       StoreView store,
@@ -106,10 +111,13 @@ public record InstanceTable(
   }
 
   /**
-   * Instances that report the same property states, and so are evaluated together.
+   * The key of a group of instances that report the same property states, and so are evaluated
+   * together.
    *
-   * @param confirmed the newest revision at which one of the listed properties was written and that
-   *     these instances have received; 0 if none is certain
+   * @param confirmed how up to date these instances are. Of the revisions at which the table's
+   *     properties were last written, it is the newest that they have received; 0 if none is
+   *     certain
+   * @param plausible false if their reports name a revision that the store had not reached
    */
   private record Cohort(Claims claims, long confirmed, boolean plausible) {}
 

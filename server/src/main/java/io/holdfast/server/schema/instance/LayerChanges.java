@@ -42,8 +42,9 @@ final class LayerChanges {
   private void add(KeyValue pair) {
     created.merge(pair.createRevision(), 1L, Long::sum);
     lastPut = Math.max(lastPut, pair.modRevision());
-    // Note when a document, such as a YAML file, was last written. A key that stores a content type
-    // counts too, because the key that it describes may be a document whatever its name.
+    // Track the last write of a document, which is a key whose value holds many properties, such as
+    // app.yaml. Writing a key's content type counts too, because a content type can make any key a
+    // document.
     if (CompanionKey.owner(pair.key()).isPresent()
         || StoredDocument.of(Key.of(pair.key()).toString(), Optional.empty()).isPresent()) {
       lastPutOfDocument = Math.max(lastPutOfDocument, pair.modRevision());

@@ -88,9 +88,9 @@ record Report(
         add(listed, name, group.path("state"), by);
       }
     }
-    // A later client library may report a state that is unknown here, whose properties were skipped
-    // above. Then ignore "others", the state of all unlisted properties, because it would wrongly
-    // apply to the skipped ones.
+    // The report groups property names by state, and "others" gives the state of all remaining
+    // properties. A newer client library may use a state that is unknown here, and that group is
+    // skipped. Then ignore "others", because it would wrongly apply to the skipped properties.
     boolean understood =
         states.path("listed").valueStream().allMatch(one -> state(one.path("state")).isPresent());
     return new Claims(

@@ -55,8 +55,9 @@ public final class LinearPattern {
   }
 
   /**
-   * Whether the compiled expression would be too large. RE2/J copies what is repeated, so nested
-   * counts multiply.
+   * Estimates whether a regular expression would be too large once compiled. RE2/J expands a
+   * counted repetition into that many copies, so nested counts multiply: {@code (a{100}){100}}
+   * takes 10,000.
    */
   private static boolean isTooLarge(String expression) {
     Deque<Long> outer = new ArrayDeque<>();
@@ -99,7 +100,10 @@ public final class LinearPattern {
     return (long) pattern.programSize() * text.length();
   }
 
-  /** Whether a match takes at most a few seconds. */
+  /**
+   * Whether the text is short enough for this pattern to be matched against it within a few
+   * seconds.
+   */
   public boolean isAffordable(String text) {
     return cost(text) <= STEPS_MAX;
   }

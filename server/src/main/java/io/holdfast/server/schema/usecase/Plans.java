@@ -46,8 +46,8 @@ public record Plans(MemberContext member, SchemaCache cache) implements PlanServ
       return plan;
     }
     Set<String> secret = new HashSet<>(plan.secrets().keys());
-    // The plan sees only the last value of each key. If several steps write the same key, search
-    // the earlier values for secrets separately.
+    // Collect the values that a later step overwrites, to search them for secrets separately. The
+    // plan covers only the final value of each key, so it would miss them.
     Set<Octets> later = new HashSet<>();
     List<Map<Octets, Optional<StoredValue>>> replaced = new ArrayList<>();
     List<Map<Octets, Optional<StoredValue>>> outside = new ArrayList<>();

@@ -202,8 +202,9 @@ public final class SchemaCheck implements WriteCheck {
   }
 
   /**
-   * Returns the shared layer that a write changes, if the write violates only schemas of
-   * applications that merely read that layer. Whoever may write the whole layer may override such
+   * Returns the prefix of the shared layer to which all schema violations of a write are due. That
+   * applies if the write changes a shared layer, and violates only schemas of applications that
+   * read it. Otherwise the result is empty. A user who may write the whole layer may override such
    * violations.
    */
   private static Optional<String> vetoedLayer(List<FullCheck.Result> results) {

@@ -105,16 +105,21 @@ public record SchemaUseCases(
   public record Verdict(List<Finding> findings, boolean checked) {}
 
   /**
-   * Returns a copy for use within one API call. The memory that it uses counts toward the memory
-   * reserved for that call's response, and its work stops when the call ends.
+   * Returns a copy of this object that is tied to one API call. The memory that its checks use
+   * counts toward {@code other}, the memory reserved for that call's response. Its checks stop when
+   * the call ends.
    */
   public SchemaUseCases within(ResponseMemory other) {
     return new SchemaUseCases(member, keyValues, leases, work, cache, others, Optional.of(other));
   }
 
   /**
-   * Sets the schema or the enforcement mode of a key or prefix. Once every reachable member has
-   * applied the change, returns the violations among the stored keys.
+   * Sets the schema of a key or prefix, its enforcement mode, or both. Once every reachable member
+   * has applied the change, returns the violations among the stored keys.
+   *
+   * @param target the key or prefix
+   * @param document the schema; empty to leave it unchanged
+   * @param mode how violations are treated; empty to leave that unchanged
    */
   public CompletionStage<Response<List<Finding>>> set(
       Caller caller, String target, Optional<byte[]> document, Optional<Mode> mode) {
@@ -199,7 +204,8 @@ public record SchemaUseCases(
         caller,
         request,
         (check, file) -> {
-          // Require read permission on every layer: without one, the result would be a guess.
+          // Require read permission on every layer that the application reads. If one were
+          // unreadable, the result of the check would be a guess.
           for (String layer : file.layers(check)) {
             member.applier().auth().checkKeys(caller, KeyRange.prefix(layer), AccessKind.READ);
           }
@@ -328,7 +334,8 @@ public record SchemaUseCases(
             Stream.concat(
                     write.puts().stream().map(put -> KeyRange.single(put.key())),
                     write.deletes().stream())
-                // Read permission is enough, so that a CI job can check changes.
+                // Require write permission only for keys that the caller cannot read. Read
+                // permission is enough, so that a read-only CI job can check changes.
                 .filter(range -> !check.viewer().mayRead(range))
                 .forEach(
                     range -> member.applier().auth().checkKeys(caller, range, AccessKind.WRITE));

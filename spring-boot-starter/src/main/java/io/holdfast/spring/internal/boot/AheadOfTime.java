@@ -23,12 +23,15 @@ final class AheadOfTime {
   }
 
   /**
-   * Adapts a context without a store to AOT. During the build, it makes the conditions see a store;
-   * at run time, it removes the generated beans that need one.
+   * Prepares a context that has no store for Spring's ahead-of-time (AOT) processing. During the
+   * AOT build, this registers a dummy {@code HoldfastConfig}, so that code is generated for the
+   * beans that are conditional on a store. At run time, it removes those beans again, because there
+   * is no store to inject.
    */
   static void prepare(ConfigurableListableBeanFactory factory) {
     if (isProcessing()) {
-      // Register a singleton: conditions find it, but AOT generates no code for it.
+      // Register the dummy as a singleton, without a bean definition. Bean conditions then find it,
+      // but AOT processing generates no code for it.
       factory.registerSingleton(
           Instance.BEAN_NAME,
           Proxy.newProxyInstance(

@@ -12,7 +12,11 @@ import org.springframework.context.support.GenericApplicationContext;
 final class Hierarchy {
   private Hierarchy() {}
 
-  /** Returns the parent that the context will get. Boot's initializer has no getter for it. */
+  /**
+   * Returns the parent context that a {@code SpringApplication} is configured with, if any. Boot
+   * keeps it in a {@code ParentContextApplicationContextInitializer}, which has no getter, so that
+   * initializer is applied to a throwaway context.
+   */
   static Optional<ApplicationContext> parentOf(SpringApplication application) {
     for (ApplicationContextInitializer<?> one : application.getInitializers()) {
       if (one instanceof ParentContextApplicationContextInitializer initializer) {

@@ -66,7 +66,9 @@ final class Instance {
   }
 
   /**
-   * Returns the instance that a related context already has for these settings, or else a new one.
+   * Returns the {@code Instance} for a Spring context that is starting. If a context in the
+   * hierarchy of {@code parent} already has one for these settings, it is shared. Otherwise a new
+   * one is created.
    *
    * @param isLast whether no further context is known to start after this one
    */
@@ -82,7 +84,10 @@ final class Instance {
         .orElseGet(() -> new Instance(environment, given, isLast));
   }
 
-  /** Returns the instances that have a context in the same hierarchy. */
+  /**
+   * Returns the open {@code Instance}s that own a Spring context in the same parent-child hierarchy
+   * as the given one.
+   */
   static Stream<Instance> relatedTo(ApplicationContext context) {
     List<ApplicationContext> line = Contexts.lineOf(context);
     return OPEN.stream()
@@ -93,7 +98,8 @@ final class Instance {
   }
 
   /**
-   * Returns the instance whose store a context has inherited with the environment of its parent.
+   * Returns the {@code Instance} with a store that owns this Spring context or, failing that, the
+   * closest of its ancestors. A child context inherits that store with its parent's environment.
    */
   static Optional<Instance> inheritedBy(ApplicationContext context) {
     return Contexts.lineOf(context).stream()
@@ -129,7 +135,12 @@ final class Instance {
     return same;
   }
 
-  /** Adds a context that is not refreshed yet. */
+  /**
+   * Adds a Spring context to this application instance. Call it before the context is refreshed.
+   *
+   * @param sources the sources of the {@code SpringApplication}, such as its main class
+   * @param follows whether the context's beans are updated when stored values change
+   */
   void add(ConfigurableApplicationContext context, Set<Object> sources, boolean follows) {
     BeanTracker tracker = updater.attach(context, sources, follows);
     if (store.isEmpty() && schemaFile.isEmpty()) {
@@ -211,8 +222,10 @@ final class Instance {
   }
 
   /**
-   * Removes a context. The instance stops with its last context, or if startup fails before it has
-   * one.
+   * Removes a Spring context that has closed or failed, and stops this instance if none is left.
+   *
+   * @param context empty if startup has failed before the context was created
+   * @param requested true if the context was closed normally, false if its startup has failed
    */
   void remove(Optional<ConfigurableApplicationContext> context, boolean requested) {
     context.ifPresent(contexts::remove);

@@ -145,8 +145,9 @@ public final class SpringSettings {
   }
 
   /**
-   * Describes the configuration files that Boot has loaded, as selected by {@code
-   * spring.config.name} and related properties.
+   * Describes for a message where the settings were looked for: the environment, and the
+   * configuration files that Boot has loaded. Which files those are depends on
+   * {@code spring.config.name} and related properties.
    */
   private String searched() {
     List<String> files =

@@ -15,9 +15,10 @@ import org.springframework.boot.context.config.ConfigDataResource;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Resolves {@code spring.config.import=holdfast:URL} to an empty property source. {@link
- * StoreLifecycle} replaces that once all files are loaded, since the file of a profile may have the
- * credentials.
+ * Resolves {@code spring.config.import=holdfast:URL} to an empty property source, which only marks
+ * the position of the import. {@link StoreLifecycle} replaces it with the real store once all
+ * configuration files are loaded, because the store's credentials may be in a file that is loaded
+ * later, such as {@code application-prod.yaml}.
  */
 public final class StoreImport
     implements ConfigDataLocationResolver<StoreImport.Location>,

@@ -28,7 +28,7 @@ public abstract class StoreOpener implements Ordered {
   /**
    * The post-processor for Boot 3. Boot 4.0 calls both subclasses; the second call does nothing.
    */
-  @SuppressWarnings("removal") // The deprecated interface is the only one that Boot 3 has.
+  @SuppressWarnings("removal") // Boot 4 deprecates this interface, but Boot 3 has no other.
   public static final class Boot3 extends StoreOpener
       implements org.springframework.boot.env.EnvironmentPostProcessor {
     public Boot3(DeferredLogFactory logs) {
@@ -82,8 +82,8 @@ public abstract class StoreOpener implements Ordered {
     public synchronized void publish(LogRecord record) {
       String message = getFormatter().formatMessage(record);
       if (record.getLoggerName().endsWith(Loggers.STARTUP_WAIT)) {
-        // Print at once: a deferred record would appear only after the wait, or never if a probe
-        // kills the process.
+        // This message says that startup is waiting for a busy store, so print it at once. Boot's
+        // deferred log would show it only after the wait, or never if a probe kills the process.
         System.err.println("holdfast: " + message);
       }
       if (record.getLevel().intValue() >= Level.WARNING.intValue()) {

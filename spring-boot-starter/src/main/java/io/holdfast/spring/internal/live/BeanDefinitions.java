@@ -120,8 +120,8 @@ final class BeanDefinitions {
         new Declaration.Group(
             bindable.getAnnotation(ConfigurationProperties.class).prefix(),
             bindable.withBindMethod(immutable ? BindMethod.VALUE_OBJECT : BindMethod.JAVA_BEAN),
-            // Declare the bean as updated live. Whether a change needs a restart depends on the
-            // beans that inject it.
+            // true: the schema declares this @ConfigurationProperties bean as updated live. Whether
+            // a change needs a restart depends on the beans that inject it.
             true),
         immutable || (definition.getResolvedFactoryMethod() == null && GroupTarget.isPlain(type)));
   }

@@ -146,7 +146,10 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
     return refreshed;
   }
 
-  /** Handles the refresh of this context. It also receives the events of child contexts. */
+  /**
+   * Marks a context's tracker as refreshed when Spring has finished starting that context. Spring
+   * also passes it the {@code ContextRefreshedEvent}s of child contexts.
+   */
   private final class RefreshListener implements ApplicationListener<ContextRefreshedEvent> {
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
@@ -204,8 +207,8 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   }
 
   List<Target> targets() {
-    // Read the bean definitions before the existing targets, so that a bean that is being created
-    // is in at least one of the two lists.
+    // First collect the targets of beans that do not exist yet, and then those of existing beans.
+    // In this order, a bean that is being created concurrently is in at least one of the lists.
     List<Target> defined =
         refreshed
             ? Stream.concat(
@@ -265,8 +268,8 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
     } else if (definition(name).isPresent()) {
       INSTANTIATED.get().put(name, updater.source().current());
     } else {
-      // Track an object without a bean definition now: one that is autowired by hand may never be
-      // initialized.
+      // This object has no bean definition, as when the application passes it to autowireBean.
+      // Track it now, because postProcessBeforeInitialization may never be called for it.
       track(bean, name, updater.source().current());
     }
     return true;
@@ -275,15 +278,16 @@ public final class BeanTracker implements InstantiationAwareBeanPostProcessor {
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
     Values values = INSTANTIATED.get().remove(name);
-    // Spring skips postProcessAfterInstantiation for records, so INSTANTIATED has no entry for
-    // them. Use the current values.
+    // For a Java record, Spring skips postProcessAfterInstantiation, which notes the stored values
+    // that a bean was created with. Assume that it was created with the current ones.
     if (values == null && bean instanceof Record) {
       values = updater.source().current();
     }
     if (values == null && isRefreshing() && definition(name).isPresent()) {
       values = adoptedWith.orElse(null);
     }
-    // Skip existing singletons, which Spring Cloud initializes again.
+    // Track only new beans. Spring Cloud's refresh initializes existing singletons a second time,
+    // which also calls this method.
     if (values != null && !factory.containsSingleton(name)) {
       track(bean, name, values);
     }

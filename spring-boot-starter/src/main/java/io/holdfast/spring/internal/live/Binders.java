@@ -216,7 +216,10 @@ final class Binders {
         .convertIfNecessary(result, value.type().getType(), value.type());
   }
 
-  /** Binds and validates a new object. */
+  /**
+   * Binds the application's properties to an object of a {@code @ConfigurationProperties} type,
+   * validates it and returns it. The object is created unless the argument supplies one.
+   */
   <T> T bind(Bindable<T> type) {
     ConfigurationProperties annotation = type.getAnnotation(ConfigurationProperties.class);
     Bindable<T> target = type;
@@ -241,7 +244,8 @@ final class Binders {
       handler = advisor.apply(handler);
     }
     target = target.withBindRestrictions(Bindable.BindRestriction.NO_DIRECT_PROPERTY);
-    // If no property is set, bindOrCreate would ignore the given object.
+    // Use bind if there is an object to fill. When none of its properties is set, bindOrCreate
+    // would ignore that object and create another.
     return target.getValue() == null
         ? binder().bindOrCreate(annotation.prefix(), target, handler)
         : binder().bind(annotation.prefix(), target, handler).orElseGet(target.getValue());
@@ -300,7 +304,12 @@ final class Binders {
         || Collection.class.isAssignableFrom(type);
   }
 
-  /** The setter of a property, or its getter if there is no setter or several. */
+  /**
+   * Returns the setter of a JavaBean property, or its getter if there is no setter or several.
+   *
+   * @param letters the property's name reduced to lowercase letters and digits, such as
+   *     {@code maxsize}
+   */
   static Optional<Method> accessor(Class<?> type, String letters) {
     List<Method> methods =
         List.of(

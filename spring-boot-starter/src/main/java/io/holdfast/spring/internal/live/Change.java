@@ -25,7 +25,10 @@ final class Change {
   final Values before;
   final Values after;
 
-  /** The stored properties that differ, including those that another source overrides. */
+  /**
+   * The names of the stored properties that this change adds, alters or removes. This includes
+   * properties that a property source of higher priority overrides.
+   */
   final Set<String> names = new TreeSet<>();
 
   final List<Effect> effects = new ArrayList<>();

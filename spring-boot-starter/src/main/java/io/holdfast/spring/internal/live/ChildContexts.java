@@ -46,8 +46,8 @@ final class ChildContexts {
     for (Object entry : factories.values()) {
       if (!seen.contains(entry)
           && ((Reference<?>) entry).get() instanceof ConfigurableListableBeanFactory factory) {
-        // Wait until the context has registered its environment: by then it has set the expression
-        // resolver that the guard wraps.
+        // Skip a child context that has not registered its Environment yet; a later call gets it.
+        // Only by then has it set its SpEL expression resolver, which ExpressionGuard must wrap.
         environmentOf(factory).ifPresent(environment -> guard(entry, factory, environment));
       }
     }

@@ -47,7 +47,10 @@ public final class Contexts implements ApplicationEventPublisher {
     return active().filter(BeanTracker::isRefreshed).toList();
   }
 
-  /** Returns the refreshed contexts and their ancestors, which need not read the store. */
+  /**
+   * Returns the active Spring contexts that have finished their refresh, and all their ancestors.
+   * An ancestor is included even if it does not read the store.
+   */
   public List<ApplicationContext> withAncestors() {
     return refreshed().stream()
         .flatMap(one -> lineOf(one.context()).stream())

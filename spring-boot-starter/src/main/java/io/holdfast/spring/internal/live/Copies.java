@@ -18,8 +18,8 @@ final class Copies {
   private static final Pattern CODE = Pattern.compile("#\\{|['\"(\\[=]");
 
   /**
-   * The minimum length of a tracked value. Shorter texts occur in the application's own expressions
-   * by coincidence.
+   * The minimum length of a stored value that is searched for in SpEL expressions. A shorter one
+   * could occur in the application's own expressions by coincidence.
    */
   private static final int SHORTEST = 3;
 
@@ -33,8 +33,11 @@ final class Copies {
       Pattern.compile("(?:^|[#}:,])\\s*+(?=(\\{(?:(?!\\\\*+\\$|[^{]\\{)[^,}]){0,64}+\\}?))");
 
   /**
-   * A stored value that the application has read. {@code openings} are the starts of the SpEL
-   * expressions that it could introduce.
+   * A stored value that the application has read, and so may copy into a SpEL expression.
+   *
+   * @param expanded the value with its placeholders resolved
+   * @param openings the beginnings of SpEL expressions that parts of the value could form, each
+   *     starting with a hash sign and an opening brace
    */
   record Copy(Origin origin, String expanded, List<String> openings) {
     void markIn(TracedText text) {
@@ -45,7 +48,8 @@ final class Copies {
     }
   }
 
-  // The first and the latest value that was read, by property name.
+  // For each property name, the first and the latest stored value that the application has read. It
+  // may still hold a copy of either.
   private final Map<String, Copy> first = new ConcurrentHashMap<>();
   private final Map<String, Copy> latest = new ConcurrentHashMap<>();
 

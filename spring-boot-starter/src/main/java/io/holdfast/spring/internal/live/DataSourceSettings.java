@@ -46,8 +46,10 @@ final class DataSourceSettings {
   }
 
   /**
-   * The credentials that Boot would derive from these properties, with its defaults for embedded
-   * databases.
+   * Returns the database user and password that Boot's {@code DataSourceProperties} would
+   * determine, including its defaults for embedded databases. The bean is not changed.
+   *
+   * @param properties looks up a property's value by its name
    */
   Login login(Function<String, Optional<String>> properties) {
     Object copy = BeanUtils.instantiateClass(bean.getClass());
@@ -57,8 +59,10 @@ final class DataSourceSettings {
   }
 
   /**
-   * Returns an action that sets the new credentials on the bean, because a lazy pool may still be
-   * created from it.
+   * Returns an action that sets the user and password on the {@code DataSourceProperties} bean. The
+   * bean must stay current, because a lazy connection pool may still be created from it.
+   *
+   * @param properties looks up a property's new value by its name
    */
   Runnable prepare(Function<String, Optional<String>> properties) {
     Map<String, Object> values = read(properties);

@@ -72,7 +72,8 @@ final class DefinedTarget implements Target {
     if (declaration instanceof Declaration.Value value && wouldCreateBean(value.expression())) {
       return;
     }
-    // A bean that is never used may lack required values, and must not block other changes.
+    // A bean that is never created may be invalid already, because it lacks required values. That
+    // must not block unrelated changes, so check whether the old values were valid for it.
     boolean wasValid = update.withOldValues(this::failure).isEmpty();
     Optional<RuntimeException> failure = update.withNewValues(this::failure);
     if (failure.isPresent() && (wasValid || isCausedByValue(failure.get()))) {

@@ -28,7 +28,10 @@ final class EffectiveValues {
   private final IdentityHashMap<ConfigurableEnvironment, List<Index>> below =
       new IdentityHashMap<>();
 
-  /** The values of one property source, by the result of {@link #groupOf} and then by name. */
+  /**
+   * The values of one property source, grouped so that related properties, such as the elements of
+   * a list, can be fetched together. {@link #groupOf} gives a property's group.
+   */
   private static final class Index {
     private final Map<String, Map<String, String>> groups = new HashMap<>();
 
@@ -121,8 +124,8 @@ final class EffectiveValues {
     }
     Index index = new Index();
     for (String name : listed.getPropertyNames()) {
-      // Read the raw value: a wrapper may decrypt it, but the store holds it encrypted, as the file
-      // does.
+      // Read the underlying map, because a library may wrap the source to decrypt values. The store
+      // holds such a value in its encrypted form too, so that is the form to compare.
       Object value =
           source instanceof MapPropertySource map
               ? map.getSource().get(name)

@@ -69,7 +69,8 @@ public final class ExpressionGuard
     ExpressionGuard guard =
         new ExpressionGuard(context.getBeanFactory(), context::getEnvironment, store.provenance());
     GUARDED.add(guard.factory);
-    // The conditions of the main class are evaluated before the context creates its resolver.
+    // Spring evaluates the @Conditional annotations of the main class before the context creates
+    // its SpEL expression resolver. Create the resolver now, so that they are checked too.
     if (guard.factory.getBeanExpressionResolver() == null) {
       guard.factory.setBeanExpressionResolver(
           new StandardBeanExpressionResolver(context.getClassLoader()));
@@ -124,8 +125,8 @@ public final class ExpressionGuard
     }
     factory.addEmbeddedValueResolver(
         text -> provenance.resolving(text, environment.get(), configurers > 1));
-    // The context adds its default value resolver only if there is none. The guard has just added
-    // one, so it has to add the default as well.
+    // Spring adds a default resolver for ${...} placeholders only if the bean factory has no
+    // embedded value resolver. This class has just added one, so it must add the default itself.
     if (configurers == 0) {
       factory.addEmbeddedValueResolver(environment.get()::resolvePlaceholders);
     }
@@ -178,8 +179,8 @@ public final class ExpressionGuard
   }
 
   /**
-   * Guards the resolver again before each bean, because the application may have replaced it or its
-   * parser.
+   * Before each bean is created, makes sure that the SpEL expression resolver still checks for
+   * stored code. The application may have replaced the resolver or its parser.
    */
   @Override
   public Object postProcessBeforeInstantiation(Class<?> type, String name) {

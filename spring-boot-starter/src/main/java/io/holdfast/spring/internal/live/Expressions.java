@@ -24,8 +24,9 @@ final class Expressions {
   }
 
   /**
-   * Recomputes which properties the expressions refer to after a change. Until the change is
-   * applied, they depend on the properties that either the old or the new values refer to.
+   * Recomputes which properties the {@code @Value} expressions depend on. A change can alter that,
+   * because a value may contain placeholders. Until the change is applied, the dependencies under
+   * both the old and the new values count.
    */
   void prepare(Update update) {
     Set<String> next = inputsWith(update.change.after);

@@ -38,8 +38,9 @@ final class GroupTarget implements Target {
   private final Instances<Object> instances = new Instances<>();
 
   /**
-   * Whether a new object can stand in for the bean during validation: it equals the bean before
-   * binding, and binding it has no side effects.
+   * Whether new values can be validated by binding them to a new object of the bean's class. That
+   * requires that a new object equals the bean as it was before binding, and that binding it has no
+   * side effects.
    */
   private volatile boolean reproducible;
 
@@ -49,7 +50,8 @@ final class GroupTarget implements Target {
   private volatile Optional<SharedDefaults> defaults = Optional.empty();
 
   /**
-   * The values with which Spring Cloud's own refresh last rebound the bean; empty if it never has.
+   * Records the stored values that were in effect when Spring Cloud's own refresh last bound the
+   * bean again. It has one element, or none if that has never happened or the bean is immutable.
    */
   private List<StartupRead> rebound = List.of();
 
@@ -81,6 +83,10 @@ final class GroupTarget implements Target {
   /**
    * Registers an instance of the bean, to be updated on changes. For a JavaBean, call it before
    * Spring binds properties to the instance, so that its defaults can be copied.
+   *
+   * @param values the stored values that the instance is created with
+   * @param lasting whether the instance is long-lived, like a singleton
+   * @param fromFactoryMethod whether a {@code @Bean} method has created it
    */
   void add(Object bean, Values values, boolean lasting, boolean fromFactoryMethod) {
     instances.add(bean, values, lasting);
@@ -245,8 +251,11 @@ final class GroupTarget implements Target {
   }
 
   /**
-   * Initializes the new object and copies its fields to the bean. An init method may have side
-   * effects, so this runs only when all values are valid.
+   * Runs the init methods of {@code next}, and copies its changed fields to the live bean. An init
+   * method may have side effects, so this runs only once all values are known to be valid.
+   *
+   * @param old a temporary object that is bound to the previous values
+   * @param next a temporary object that is bound to the new values
    */
   private void assign(Update update, Object old, Object next) {
     update.withNewValues(() -> initialized(next));
@@ -261,8 +270,9 @@ final class GroupTarget implements Target {
     List<StartupRead> users = new ArrayList<>(instances.creation(title()));
     users.addAll(use.users(update.change.before, title()));
     for (Change.Effect effect : beans.pools.remaining(beanName, update.effects)) {
-      // Find the fields that this changed property may affect: the one that holds it, and any whose
-      // value has changed without a changed property of its own, as when a setter computes it.
+      // Find the fields that this changed property may affect. One is the field that it is bound
+      // to. The others are fields that differ between the old and the new object although no
+      // changed property is bound to them, as when a setter computes them.
       List<Field> fields =
           Fields.of(type).stream()
               .filter(
@@ -350,9 +360,12 @@ final class GroupTarget implements Target {
   }
 
   /**
-   * Copies the changed fields into the bean. Nested beans keep their identity, because other beans
-   * may hold them.
+   * Copies the fields that differ between {@code old} and {@code next} into the live bean. Nested
+   * beans are updated in place, because other beans may hold references to them.
    *
+   * @param path the normalized property prefix that the object is bound to
+   * @param old a temporary object that is bound to the previous values
+   * @param next a temporary object that is bound to the new values
    * @param reached whether startup code can have read this object's fields; false for a nested
    *     object if no startup code reads the field that holds it
    */
@@ -365,8 +378,10 @@ final class GroupTarget implements Target {
       Object present = ReflectionUtils.getField(field, bean);
       Object before = ReflectionUtils.getField(field, old);
       Object after = ReflectionUtils.getField(field, next);
-      // A field that is not a property is either derived by a setter, and must be copied, or is the
-      // application's own state, and must be kept.
+      // Decide whether to copy this field. A field without a property may be computed by a setter
+      // or an init method, and must then be copied. But it may also be the application's own state,
+      // which must be kept. So without an init method, it is copied only if it still has the value
+      // that the previous binding gave it.
       boolean concerned =
           !own.isEmpty()
               || (initializes && !field.isSynthetic())

@@ -19,7 +19,12 @@ final class Instances<T> {
   private final Set<Reference<? extends T>> references = ConcurrentHashMap.newKeySet();
   private volatile Optional<Values> createdWith = Optional.empty();
 
-  /** Registers an object. {@code lasting} is true for a long-lived one, such as a singleton. */
+  /**
+   * Registers an object to be updated when its properties change.
+   *
+   * @param values the stored values that it was created with
+   * @param lasting whether it is long-lived, like a singleton
+   */
   void add(T instance, Values values, boolean lasting) {
     if (values.isMarker()) {
       // The object belongs to a refresh-scoped bean, which is recreated instead of updated.
@@ -44,8 +49,10 @@ final class Instances<T> {
   }
 
   /**
-   * Returns the values that the latest long-lived object was created with, or an empty list if
-   * there is no such object.
+   * Returns a {@link StartupRead} with the stored values that the latest long-lived object was
+   * created with. The list has that one element, or none if there is no such object.
+   *
+   * @param title how messages name the object
    */
   List<StartupRead> creation(String title) {
     return createdWith.map(values -> new StartupRead(title, values)).stream().toList();

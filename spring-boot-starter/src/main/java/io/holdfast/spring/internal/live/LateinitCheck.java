@@ -19,7 +19,8 @@ record LateinitCheck(StorePropertySource store) implements BindHandler {
   @Override
   public void onFinish(
       ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-    // The result is null for a nested bean if none of its properties is set.
+    // Spring passes a null result for a nested bean if none of its properties is set. Check the
+    // existing Kotlin object in that case.
     Object bound =
         result == null
                 && target.getValue() != null

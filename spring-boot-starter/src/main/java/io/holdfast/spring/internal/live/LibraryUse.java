@@ -52,8 +52,8 @@ final class LibraryUse {
       Pattern.compile("eureka\\.(?!instance.metadatamap.zone|client.(availabilityzones|region)).*");
 
   /**
-   * The properties that Spring Cloud's circuit breaker factories read only once, even if the
-   * Resilience4j registry is recreated.
+   * Matches the Resilience4j properties that always need a restart. Spring Cloud's circuit breaker
+   * factories read them only once, even if the Resilience4j registry is recreated.
    */
   private static final Pattern KEPT_BY_SPRING =
       Pattern.compile("resilience4j\\.(circuitbreaker|timelimiter|\\w*bulkhead)\\.configs\\..*");
@@ -65,8 +65,9 @@ final class LibraryUse {
   private final Rebinding rebinding;
 
   /**
-   * Finds which fields are read during startup. Unlike the application's own {@link StartupCode},
-   * this one also analyzes the library's classes.
+   * A bytecode analysis that finds which fields of the library's properties bean are read during
+   * startup. It is separate from the application's {@link StartupCode}, because it must also
+   * analyze the library's classes.
    */
   private final StartupCode code = new StartupCode(new Lookups());
 
@@ -93,8 +94,12 @@ final class LibraryUse {
   }
 
   /**
-   * Returns the beans and child contexts that use the library's properties bean, and so may still
-   * hold values from before a change.
+   * Returns one {@link StartupRead} for each bean or child context that uses the library's
+   * {@code @ConfigurationProperties} bean, and so may still hold its earlier values.
+   *
+   * @param beforeChange the stored values before the current change, which a newly found bean is
+   *     assumed to hold
+   * @param title how messages name the code that holds the values
    */
   List<StartupRead> users(Values beforeChange, String title) {
     for (String user : beans.factory.getDependentBeans(name)) {
@@ -114,8 +119,11 @@ final class LibraryUse {
   }
 
   /**
-   * Returns whether a property takes effect without a restart when these fields of the bean are
-   * set. {@code uniform} is its normalized name.
+   * Returns whether a change of a library's property takes effect without a restart, once it is
+   * copied into the library's {@code @ConfigurationProperties} bean.
+   *
+   * @param uniform the property's normalized name
+   * @param fields the fields of that bean that the property may change
    */
   boolean takesEffect(String uniform, List<Field> fields) {
     List<String> all = List.of(beans.factory.getDependentBeans(name));
@@ -177,10 +185,14 @@ final class LibraryUse {
   }
 
   /**
-   * Returns whether bytecode analysis can tell which properties the bean {@code user} reads from
-   * the library's properties bean. If {@code user} holds that bean, its class must be among the
-   * analyzed code. Otherwise the library itself must have created {@code user}, because the
-   * application may have passed the properties on to code that is not analyzed.
+   * Returns whether bytecode analysis can tell which fields of the library's
+   * {@code @ConfigurationProperties} bean another bean reads.
+   *
+   * <p>If the other bean keeps a reference to the properties bean, its class must be among the
+   * analyzed classes. If it keeps none, the library itself must have created it, because
+   * application code may have passed the properties on to code that is not analyzed.
+   *
+   * @param user the name of the other bean, which depends on the properties bean
    */
   private boolean isExamined(String user) {
     return singleton(user)

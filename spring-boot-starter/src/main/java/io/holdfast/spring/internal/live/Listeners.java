@@ -45,8 +45,9 @@ final class Listeners {
   }
 
   /**
-   * Returns the reasons for which listeners have failed, by a title that names the property. Each
-   * stays until that property changes again.
+   * Returns why listeners have failed to process changes. Each key names a changed property, as in
+   * {@code pool.size (a listener)}, and maps to the reason. An entry stays until that property
+   * changes again.
    */
   Map<String, String> failures() {
     return new HashMap<>(failures);

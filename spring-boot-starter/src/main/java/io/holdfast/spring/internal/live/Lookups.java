@@ -35,7 +35,10 @@ final class Lookups {
     TRACKED(
         "org\\.springframework\\.(boot\\.context\\.properties\\.ConfigurationPropertiesBinder|beans\\.factory\\.(annotation\\.AutowiredAnnotationBeanPostProcessor.*|support\\.ConstructorResolver|aot\\..*))"),
     DISPLAY("org\\.springframework\\.boot\\.actuate\\.env\\..*"),
-    /** The class reads all properties under the name that it looks up. */
+    /**
+     * Spring Boot's {@code Binder}. When it looks up a name, it reads all properties under that
+     * prefix.
+     */
     AGGREGATE("org\\.springframework\\.boot\\.context\\.properties\\.bind\\.Binder"),
     BEAN_DEFINITION(
         "org\\.springframework\\.beans\\..*(AutowireCapableBeanFactory|BeanDefinition(Visitor|ValueResolver))"),

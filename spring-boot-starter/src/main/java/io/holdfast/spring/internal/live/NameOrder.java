@@ -95,9 +95,14 @@ final class NameOrder {
   private record Place(int inDocuments, int inFiles, String name) {}
 
   /**
-   * Returns the sort position of a property that is stored as its own key, not in a document. If
-   * the application's files define it too, their order is kept. For example, if they list {@code a}
-   * before {@code b}, the key {@code a} goes before the entry {@code b} of a stored document.
+   * Returns where a property goes in the list of property names, if it is stored as its own key and
+   * not inside a document such as a YAML file. The order of the application's own files is kept.
+   * For example, if they list {@code a} before {@code b}, the stored key {@code a} goes before the
+   * entry {@code b} of a stored document.
+   *
+   * @param documents the order of the properties in stored documents
+   * @param shared the names that are both in a stored document and in the application's files,
+   *     keyed by their position in those files
    */
   private Place placeOfKey(String name, NameOrder documents, NavigableMap<Integer, String> shared) {
     int inFiles = nearest(name);
@@ -114,7 +119,10 @@ final class NameOrder {
         .or(() -> Optional.ofNullable(relaxed.get(SpringNames.visible(name))));
   }
 
-  /** Counts how many prefixes of a name, such as {@code a} and {@code a.b}, have a position. */
+  /**
+   * Counts how many prefixes of a property name occur in this ordering. For {@code a.b.c}, the
+   * result is 2 if {@code a} and {@code a.b} occur, and 1 if only {@code a} does.
+   */
   private int depthOf(String name) {
     return asWritten.isEmpty()
         ? 0
@@ -123,10 +131,12 @@ final class NameOrder {
   }
 
   /**
-   * Returns the position of a name or, if it has none, that of its longest known prefix. For
-   * example, if only {@code map.a.x} is known, a new {@code map.b.x} gets the position of {@code
-   * map} and precedes the known entries. A new {@code map.a.y} gets that of {@code map.a}, so that
-   * entry does not move.
+   * Returns a property's position in this ordering. An unknown name gets the position of its
+   * longest known prefix, or -1 if it has none.
+   *
+   * <p>For example, suppose that only {@code map.a.x} is known. A new {@code map.b.x} gets the
+   * position of {@code map}, and so precedes the known map entries. A new {@code map.a.y} gets the
+   * position of {@code map.a}, so the map entry {@code a} does not move.
    */
   private int nearest(String name) {
     return find(name)

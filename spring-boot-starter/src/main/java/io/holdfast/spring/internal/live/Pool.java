@@ -18,7 +18,10 @@ final class Pool {
   static final String MAXIMUM = "maximum-pool-size";
   static final String MINIMUM = "minimum-idle";
 
-  /** The sizes as HikariCP corrects them when a pool starts. */
+  /**
+   * A connection pool's maximum size and minimum number of idle connections. Unset or out-of-range
+   * numbers are corrected in the way that HikariCP does when a pool starts.
+   */
   record Sizes(int maximum, int minimum) {
     private static final int DEFAULT_MAXIMUM = 10;
 
@@ -73,7 +76,10 @@ final class Pool {
     return prefix.isEmpty() ? setting : prefix + "." + setting;
   }
 
-  /** Returns the normalized property names of these settings under each prefix. */
+  /**
+   * Returns each combination of a prefix and a setting as a normalized property name. For example,
+   * {@code spring.datasource} and {@code username} give {@code spring.datasource.username}.
+   */
   static Set<String> names(Stream<String> prefixes, String... settings) {
     return prefixes
         .flatMap(

@@ -96,7 +96,7 @@ final class PoolCredentials implements Target {
     return Login.of(pool.source).equals(expected)
         && !expected.user().isEmpty()
         && pool.source.getDataSourceJNDI() == null
-        // HikariCP 7 has added this property.
+        // Check by reflection, because credentialsProvider exists only from HikariCP 7 on.
         && !(config.isReadableProperty("credentialsProvider")
             && config.getPropertyValue("credentialsProvider") != null);
   }
@@ -130,8 +130,10 @@ final class PoolCredentials implements Target {
   public boolean mayAcceptNow() {
     boolean accepted = retry.isPresent() && retry.get().poll();
     if (accepted) {
-      // Ask the updater to apply the current values to the pool. If the pool was created during a
-      // change, the Environment already has the new credentials, so no later change delivers them.
+      // The rejected credentials work now, so ask the Updater to bring this pool up to date with
+      // the current values. Waiting for the next change would not do: if the pool was created
+      // during a change, the Environment already has these credentials, so no change will deliver
+      // them.
       beans.updater.created(this, applied);
     }
     return accepted;

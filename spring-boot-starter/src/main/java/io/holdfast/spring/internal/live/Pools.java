@@ -14,13 +14,17 @@ final class Pools {
   private volatile Function<String, Set<String>> updated = bean -> Set.of();
 
   void install(BeanTracker beans) {
-    // Before version 6, HikariCP cannot replace the user and the password together.
+    // Update pools only with HikariCP 6 or later, which this class indicates. Earlier versions
+    // cannot replace the user and the password together.
     if (ClassUtils.isPresent("com.zaxxer.hikari.util.Credentials", Pools.class.getClassLoader())) {
       updated = PoolFinder.install(beans);
     }
   }
 
-  /** Returns the normalized names of this bean's properties that a pool applies live. */
+  /**
+   * Returns the normalized names of the properties of a bean that a running connection pool applies
+   * without a restart, such as the password. The argument is the bean's name.
+   */
   Set<String> updatedOf(String bean) {
     return updated.apply(bean);
   }

@@ -45,7 +45,10 @@ final class Progress {
       return ended.getCount() == 0;
     }
 
-    /** Waits if another thread is applying a change, and returns whether the phase has ended. */
+    /**
+     * Returns whether this phase has ended. If it belongs to a configuration change that another
+     * thread is applying, first waits for its end, for a limited time.
+     */
     boolean awaitEnd() {
       try {
         return isOfAnotherThread()

@@ -42,7 +42,9 @@ public final class PropertyEvidence {
   private ListedProperties listed = ListedProperties.NONE;
   private Values initial;
 
-  /** The values that are in effect, or about to be published. */
+  /**
+   * The stored values that are in effect or, during a change, those that are about to take effect.
+   */
   private Values present;
 
   private EffectiveValues effective;
@@ -53,8 +55,8 @@ public final class PropertyEvidence {
   private final RecentChanges<Boolean> recent = new RecentChanges<>();
 
   /**
-   * The names of deleted properties. Whether their deletion was applied is still reported until no
-   * rollout is in progress.
+   * The names of the properties that were deleted from the store. They are remembered until no
+   * rollout is in progress, so that the instance can report whether it has applied each deletion.
    */
   private final Set<String> deleted = new HashSet<>();
 
@@ -203,10 +205,13 @@ public final class PropertyEvidence {
   }
 
   /**
-   * Returns the states of the properties that a rollout changes. A key that holds a whole document,
-   * such as a YAML file, is included only if the application reads that key's text as one property.
+   * Returns the state, such as applied or rejected, of each property that a rollout changes. A key
+   * that holds a whole document, such as a YAML file, is included only if the application reads
+   * that key's text as one property.
    *
-   * @param concerned the rollout's properties, each with the key that overrides it, if any
+   * @param concerned the names of the properties that the rollout changes. If a key of higher
+   *     priority overrides a change, the name maps to that key, and otherwise to empty
+   * @param values the current snapshot of the stored values
    */
   public List<Evidence> ofRollout(Map<String, Optional<String>> concerned, ConfigSnapshot values) {
     List<Evidence> all = new ArrayList<>();

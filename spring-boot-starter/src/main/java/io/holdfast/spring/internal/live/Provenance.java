@@ -82,7 +82,10 @@ public final class Provenance {
     this.environment = environment;
   }
 
-  /** Sets the properties whose stored values may contain SpEL. The name {@code true} allows all. */
+  /**
+   * Sets the names of the properties whose stored values may contain SpEL, from the setting
+   * {@code holdfast.config.allow-expressions}. The entry {@code true} allows it for all properties.
+   */
   public void allow(List<String> names) {
     allowed =
         names.stream()
@@ -103,7 +106,10 @@ public final class Provenance {
     environment = application;
   }
 
-  /** Makes each later lookup install the SpEL guard in any new child context first. */
+  /**
+   * Starts watching for child contexts that libraries create. From now on, each property lookup
+   * first installs an {@link ExpressionGuard} in any child context that has appeared.
+   */
   synchronized void watchChildren() {
     if (children.isEmpty()) {
       children = Optional.of(new ChildContexts(this));
@@ -115,7 +121,8 @@ public final class Provenance {
   }
 
   boolean isReadThrough(ConfigurableEnvironment other) {
-    // Compare the store's identity, because property sources are equal if their names are.
+    // Check that the other environment has this very store. Comparing the property sources with
+    // equals would not do, because Spring compares only their names.
     return environment.equals(other)
         || StorePropertySource.unwrapped(other.getPropertySources().get(source.getName()))
                 instanceof StorePropertySource store
@@ -123,8 +130,9 @@ public final class Provenance {
   }
 
   /**
-   * Records that some bean factory will not call {@link #resolving}, so that the unresolved form of
-   * some texts is unknown.
+   * Records that some bean factory resolves placeholders without calling {@link #resolving} first.
+   * For its texts, this class then sees only the result, and not the original with its
+   * {@code ${...}} placeholders.
    */
   void expectUnknownTemplates() {
     knowsAllTemplates = false;
@@ -139,8 +147,10 @@ public final class Provenance {
   }
 
   /**
-   * Called when a bean factory begins to resolve the placeholders of this text.
+   * Remembers a text whose placeholders a bean factory is about to resolve on this thread, and
+   * returns it unchanged. It is used later to find the stored values in the resolved text.
    *
+   * @param in the environment that supplies the values of the placeholders
    * @param expandsAgain whether the factory has several placeholder configurers, so that the result
    *     is expanded again
    */
@@ -217,9 +227,11 @@ public final class Provenance {
   }
 
   /**
-   * The fallback check of a stored value, for versions of Spring in which {@link ExpressionGuard}
-   * cannot see every SpEL evaluation. A value that is more than plain text may then replace a
-   * placeholder only if a bean factory with that guard is resolving the placeholder.
+   * Throws if a stored value that is being read could end up as SpEL code. This is the fallback for
+   * versions of Spring in which {@link ExpressionGuard} cannot see every SpEL evaluation.
+   *
+   * <p>A value with characters outside {@link #PLAIN}, such as quotes or parentheses, may replace a
+   * placeholder only in a bean factory that has an {@code ExpressionGuard}.
    */
   private void checkWithoutGuard(Origin origin, StoredProperty property) {
     refusalWithoutGuard(origin.name(), property)
@@ -249,8 +261,9 @@ public final class Provenance {
   }
 
   /**
-   * Returns false for the class of a stack frame that creates a bean. The search of the stack stops
-   * there, because the frames further out work on other beans and their placeholders.
+   * Returns whether the search of the call stack should continue past a frame of this class. It
+   * stops at the Spring class that creates a bean, because the frames further out work on other
+   * beans and their placeholders.
    */
   private static boolean isAboveBeanCreation(String type) {
     return !type.endsWith(".AbstractAutowireCapableBeanFactory");
@@ -281,8 +294,9 @@ public final class Provenance {
   }
 
   /**
-   * Throws unless a value is plain text. This is for {@code @ConditionalOnExpression} in a child
-   * context that is not refreshed yet, which evaluates SpEL without the guard.
+   * Throws if a stored value has characters outside {@link #PLAIN}, such as quotes, unless the
+   * application allows SpEL in it. This protects {@code @ConditionalOnExpression} in a child
+   * context that is not refreshed yet, where no {@link ExpressionGuard} checks the expression.
    */
   private void checkUnguarded(Origin origin) {
     if (!origin.allowed() && !PLAIN.matcher(expanded(origin)).matches()) {
@@ -326,8 +340,9 @@ public final class Provenance {
     for (PropertySource<?> one : in.getPropertySources()) {
       Object value = one.getProperty(name);
       if (value != null) {
-        // A caching wrapper may have returned the value without reading the store. So also treat
-        // the value as stored if it equals the stored one.
+        // Work out whether this value comes from the store. Normally the store's property source
+        // reports that during the lookup. But a library may wrap that source with a cache, so also
+        // treat the value as stored if it equals the stored one.
         return Optional.of(
             new Found(
                 value.toString(),
@@ -344,8 +359,11 @@ public final class Provenance {
   }
 
   /**
-   * Returns a text that Spring is about to evaluate, with its stored parts marked if it has an
-   * expression.
+   * Finds which parts of a text come from the store, just before Spring evaluates it as SpEL. If
+   * the text contains no expression, no parts are marked.
+   *
+   * @param prefix the delimiter that starts an expression, normally a hash sign and an opening
+   *     brace
    */
   TracedText evaluating(String text, String prefix) {
     Pending state = pending();
@@ -363,10 +381,10 @@ public final class Provenance {
       traced.assume(state.ofTemplate.values(), state.expandsAgain);
     }
     traced.assume(state.ofEnvironment, false);
-    // The application may have copied a stored value into this text, so search it for the stored
-    // values read earlier. If the text was traced exactly from its template (its form before
-    // placeholders were resolved), only the template itself can be such a copy. Then search only
-    // for the values that contain the template.
+    // The application may have read a stored value earlier and copied it into this text, so search
+    // the text for such values. If "exact" is present, the text is known to be the result of
+    // resolving the placeholders of state.template. Then only that template can be a copy, so it
+    // suffices to search for the values that contain it.
     copies
         .all()
         .filter(copy -> exact.isEmpty() || copy.expanded().contains(state.template.orElseThrow()))

@@ -127,8 +127,8 @@ final class Rebinding {
   Object instantiate() {
     Object copy = new Instantiator().instantiate(beans.factory, name, definition);
     if (copy == bean) {
-      // The factory method returns the same object each time, as that of Spring Cloud's simple
-      // discovery client does, so call the constructor instead.
+      // The @Bean method has returned the live bean instead of a new object, so call the
+      // constructor instead. Spring Cloud's simple discovery client has such a method.
       copy = BeanUtils.instantiateClass(bean.getClass());
     } else if (copy.getClass() != bean.getClass()) {
       throw new IllegalStateException(

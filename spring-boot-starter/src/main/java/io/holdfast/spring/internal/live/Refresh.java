@@ -35,8 +35,8 @@ public final class Refresh {
     default void validate(Object properties) {}
 
     /**
-     * Whether a failure of {@link #refresh} may be caused by the property with this normalized
-     * name.
+     * Returns whether this participant depends on the property with this normalized name. If
+     * {@link #refresh} fails, the changed properties that it depends on are rejected.
      */
     default boolean uses(String name) {
       return true;
@@ -53,9 +53,11 @@ public final class Refresh {
   }
 
   /**
-   * A {@link Target} that represents an action that has failed while a change was applied, such as
-   * recreating a bean. The action is retried when one of the rejected properties changes, or a
-   * property that matches {@code inputs}.
+   * Stands for an action that has failed while a change was applied, such as recreating a bean, so
+   * that it can be reported and retried like any {@link Target}. The action is retried when one of
+   * the rejected properties changes again.
+   *
+   * @param inputs matches the normalized names of further properties whose change causes a retry
    */
   record Step(String title, Predicate<String> inputs) implements Target {
     @Override
@@ -70,19 +72,24 @@ public final class Refresh {
 
     @Override
     public void prepare(Update update) {
-      // Nothing to validate: the action can run only with values that are already in effect.
+      // Nothing to validate in advance. An action such as recreating a bean can be tried only once
+      // the new values are in effect.
     }
   }
 
   final Progress progress = new Progress();
 
-  /** The stored values that were in effect when each child context started. */
+  /**
+   * The stored values that were in effect each time a Spring context finished starting. A library's
+   * child context, such as that of a Feign client, may keep using them.
+   */
   final Set<Values> childStarts = ConcurrentHashMap.newKeySet();
 
   private final Updater updater;
   private final Map<BeanTracker, Map<String, ScopedBean>> scoped = new ConcurrentHashMap<>();
 
-  // The recreated instances. Only the thread that applies changes uses this field.
+  // The new instances of refresh-scoped beans that participants have not been notified of yet. Only
+  // the thread that applies changes uses this field.
   private final List<Object> recreated = new ArrayList<>();
 
   Refresh(Updater updater) {
@@ -90,11 +97,13 @@ public final class Refresh {
   }
 
   /**
-   * Enables refreshing as Spring Cloud does, unless the application has disabled live updates.
+   * Makes each configuration change also do what Spring Cloud's refresh does, such as recreating
+   * refresh-scoped beans. Has no effect if the application has disabled live updates.
    *
-   * @param events the types of the events that follow each change
-   * @return a function from a refresh-scoped bean's name to its tracker; empty if updates are
-   *     disabled
+   * @param cache Spring Cloud's refresh scope
+   * @param events the types of the events that are published after each change
+   * @return a function from the name of a refresh-scoped bean to its {@link ScopedBean}; empty if
+   *     live updates are disabled
    */
   public Optional<Function<String, ScopedBean>> enable(
       ConfigurableListableBeanFactory factory, ScopedBean.Cache cache, Set<Class<?>> events) {
@@ -152,16 +161,21 @@ public final class Refresh {
     return scoped.values().stream().flatMap(byName -> byName.values().stream()).toList();
   }
 
-  /** Notes which refresh-scoped beans these updates have made stale. */
+  /**
+   * Notes which refresh-scoped beans must be recreated, after a change has been applied to the
+   * other beans and fields.
+   */
   void committed(Change change, List<Update> updates) {
     scopedBeans().forEach(bean -> bean.note(change, updates));
   }
 
   /**
-   * Recreates the stale refresh-scoped beans, each after those that it uses.
+   * Recreates the refresh-scoped beans that a change affects, each after the beans that it uses.
    *
-   * @param proceeds returns false once a value is rejected; the change is then applied again
-   *     without that value, which recreates the remaining beans
+   * @param rejections receives a failure for each bean that cannot be recreated
+   * @param proceeds is asked before each bean, and returns false once a value was rejected. The
+   *     remaining beans are then skipped; they are recreated when the change is applied again
+   *     without that value
    */
   void recreate(Consumer<TargetFailure> rejections, BooleanSupplier proceeds) {
     List<ScopedBean> ordered = new ArrayList<>();
@@ -227,7 +241,14 @@ public final class Refresh {
     }
   }
 
-  /** Lets Spring Cloud bind a bean again in place, unless the bean has the current values. */
+  /**
+   * Intercepts Spring Cloud's rebinding of a {@code @ConfigurationProperties} bean, and skips it if
+   * the bean already has the current values.
+   *
+   * @param name the bean's name
+   * @param inPlace runs Spring Cloud's own rebinding, and returns whether it has rebound the bean
+   * @return true if the bean was up to date or has been rebound
+   */
   public boolean rebind(String name, BooleanSupplier inPlace) {
     if (!isEnabled() || updater.source().lookups.isStartupCode()) {
       return inPlace.getAsBoolean();

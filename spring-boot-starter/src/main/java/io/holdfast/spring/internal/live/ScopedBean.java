@@ -28,12 +28,21 @@ import org.springframework.util.ClassUtils;
  * A bean in Spring Cloud's refresh scope, which is recreated when an input changes. Thread-safe.
  */
 public final class ScopedBean {
-  /** The scope that holds the instance. */
+  /**
+   * Spring Cloud's refresh scope, which caches the current instance of each refresh-scoped bean.
+   */
   public interface Cache extends Scope {
-    /** Destroys the instance after its running calls, and before another can be created. */
+    /**
+     * Destroys the current instance of the named bean. It waits for method calls on that instance
+     * to finish, and no new instance can be created until it is done.
+     */
     void destroyExclusively(String name);
 
-    /** Keeps a failed creation, which becomes a rejection, out of the scope's health indicator. */
+    /**
+     * Removes the error that the refresh scope has recorded for a failed creation of the named
+     * bean. The failure is reported as a rejected change instead, and should not affect the scope's
+     * health indicator.
+     */
     void forgetError(String name);
   }
 
@@ -42,8 +51,9 @@ public final class ScopedBean {
   final String name;
 
   /**
-   * A marker that this bean's {@link StartupRead}s carry instead of the stored values. It shows
-   * that those reads need no restart, because the bean is recreated after a change.
+   * A dummy {@code Values} that identifies this refresh-scoped bean. Property reads during the
+   * bean's creation are recorded with it instead of with the real stored values. That shows that
+   * they need no restart, because the bean is recreated after a change.
    */
   final Values marker = Values.marker();
 
@@ -81,8 +91,11 @@ public final class ScopedBean {
   }
 
   /**
-   * Gets the instance. If a change in progress makes its creation fail, waits until that change is
-   * rejected, and tries again.
+   * Returns the current instance of the refresh-scoped bean. If creating it fails while another
+   * thread is applying a configuration change, the new values may be at fault. Then this waits
+   * until that change has ended, and tries again.
+   *
+   * @param fromCache gets the instance from the refresh scope, which creates it if necessary
    */
   public Object get(Supplier<Object> fromCache) {
     ScopedCreation.owner().ifPresentOrElse(caller -> caller.called.add(name), copies::noteCaller);
@@ -101,7 +114,10 @@ public final class ScopedBean {
     }
   }
 
-  /** Supplies the instance when the cache has none. */
+  /**
+   * Returns an instance of the bean when the refresh scope has none cached. That is the replacement
+   * that a configuration change has prepared, or else a new one from {@code creator}.
+   */
   public Object create(ObjectFactory<?> creator) {
     Object ready = replacement.getAndSet(null);
     if (ready != null) {

@@ -69,20 +69,26 @@ final class ScopedCopies {
   }
 
   /**
-   * Records the code that still holds values from the old instance, after a change of these
-   * properties has replaced it.
+   * Records which startup code may still hold values from the old instance of a refresh-scoped
+   * bean, after the bean was recreated.
+   *
+   * @param properties the changed properties that caused the bean to be recreated
+   * @param old the previous instance
+   * @param next the new instance
    */
   void compare(Set<String> properties, Object old, Object next) {
     Set<StartupRead> reads = new HashSet<>();
     Object target = Instances.withoutProxies(next);
-    // For the application's own classes, bytecode analysis shows which fields were read. For
-    // others, every caller during startup counts.
+    // Find the startup code that may have kept a value of the old instance. If the bean's class is
+    // the application's own, bytecode analysis shows who has read the changed fields. Otherwise
+    // assume that all code that called the bean during startup has kept something.
     if (beans.code.isOwn(target.getClass()) && !target.getClass().isSynthetic()) {
       addReaders(Instances.withoutProxies(old), target, reads, new HashSet<>());
     } else {
       reads.addAll(callers);
     }
-    // Without a proxy, a singleton holds the instance itself.
+    // A singleton that had this bean injected directly, and not through a scoped proxy, keeps the
+    // old instance.
     Stream.of(beans.factory.getDependentBeans(name))
         .filter(beans.factory::containsSingleton)
         .forEach(holder -> reads.add(new StartupRead("the bean " + holder, first)));

@@ -19,7 +19,8 @@ final class ScopedCreation {
   private final ScopedBean bean;
 
   /**
-   * For each singleton whose creation this bean has triggered, whether it is still being created.
+   * One check for each singleton that Spring began to create as a dependency of the refresh-scoped
+   * bean. A check returns true while that singleton is still being created.
    */
   private final List<BooleanSupplier> singletons = new ArrayList<>();
 
@@ -52,8 +53,9 @@ final class ScopedCreation {
   }
 
   /**
-   * Returns the refresh-scoped bean that this thread is creating. Returns empty if there is none,
-   * or while a singleton is being created for it.
+   * Returns the refresh-scoped bean that this thread is creating, if any. Returns empty while the
+   * thread is creating a singleton that the bean depends on, because a singleton is not recreated
+   * after a change.
    */
   static Optional<ScopedBean> owner() {
     return Optional.ofNullable(CURRENT.get())

@@ -28,7 +28,11 @@ final class SharedDefaults {
                 ReflectionUtils.getField(field, owner), SharedDefaults::copy));
   }
 
-  /** Gives a new object its own copy of each default that it shares with the bean. */
+  /**
+   * Prepares a new object of the bean's class for binding. If a field holds the very same
+   * collection as the live bean, such as a static default list, it gets a copy of the original
+   * content. Binding then cannot modify the live bean's collection.
+   */
   void detach(Object fresh) {
     forEachCollection(
         fresh,

@@ -37,14 +37,16 @@ record Sources(
     this(environments, store, new ConcurrentHashMap<>());
   }
 
-  /** Returns the environment of the first context. */
+  /** Returns the environment of the first of the Spring contexts that share this store. */
   ConfigurableEnvironment environment() {
     return environments.get(0);
   }
 
   /**
-   * Returns the name of a property source with a higher priority than {@code below} that has the
-   * property, or the list that it is part of. Returns empty unless every environment has one.
+   * Returns the name of a property source that overrides a property of the source {@code below}. It
+   * has a higher priority, and sets the property or the list that the property is an element of. If
+   * several Spring contexts share the store, the property must be overridden in the environment of
+   * each; otherwise the result is empty.
    */
   Optional<String> overriding(String name, PropertySource<?> below) {
     List<String> found =
@@ -56,9 +58,9 @@ record Sources(
       ConfigurableEnvironment environment, String name, PropertySource<?> below) {
     String list =
         ListNames.elements(name).stream().findFirst().map(ListNames.Element::list).orElse(name);
-    // Pass a copy of the name, because Boot would look up this very String instance.
-    // Values.isEnumerated compares by identity, and would mistake the lookup for part of an
-    // iteration over all properties.
+    // Copy the name into a StringBuilder, so that Boot does not look up the original String object.
+    // The store's property source recognizes an iteration over all properties by the identity of
+    // the name strings (Values.isEnumerated), and would mistake this lookup for part of one.
     @SuppressWarnings("UnnecessaryStringBuilder")
     ConfigurationPropertyName whole =
         ConfigurationPropertyName.adapt(
@@ -190,8 +192,11 @@ record Sources(
   }
 
   /**
-   * Returns the normalized names that resolving a text looks up in the store. It stops at the first
-   * placeholder that cannot be resolved.
+   * Returns the normalized names of the properties that a text's placeholders look up in the store.
+   * If a placeholder cannot be resolved, returns the names found up to that point.
+   *
+   * @param values the stored values to resolve the placeholders with
+   * @param resolution resolves the text's placeholders; its result is ignored
    */
   Set<String> references(Values values, Supplier<String> resolution) {
     Set<String> names = new HashSet<>();

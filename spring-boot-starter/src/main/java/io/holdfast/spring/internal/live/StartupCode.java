@@ -54,7 +54,10 @@ final class StartupCode {
 
   private record Created(Class<?> type, Optional<Method> factoryMethod, List<String> initMethods) {}
 
-  /** The events that are published after each change. */
+  /**
+   * The types of the application events that are published after each configuration change. A field
+   * that their listeners read counts as read again after a change.
+   */
   final Set<Class<?>> changeEvents = new CopyOnWriteArraySet<>(Set.of(ConfigChangedEvent.class));
 
   private final Set<String> packages = ConcurrentHashMap.newKeySet();
@@ -110,7 +113,11 @@ final class StartupCode {
                 one -> one.isEmpty() ? name.indexOf('.') < 0 : SpringNames.isUnder(name, one));
   }
 
-  /** Records that a long-lived bean was created with these values. */
+  /**
+   * Registers a long-lived bean, such as a singleton, so that its startup code is analyzed later.
+   *
+   * @param values the stored values that the bean was created with
+   */
   void add(Class<?> type, Optional<RootBeanDefinition> definition, Values values) {
     created.putIfAbsent(
         new Created(
@@ -301,8 +308,12 @@ final class StartupCode {
   }
 
   /**
-   * Records what a bean's startup code reads, except fields that it reads again when notified of a
-   * change.
+   * Analyzes a bean's bytecode, and records the fields and properties that it reads at startup.
+   * Those that its listeners for configuration changes read again are left out, because they need
+   * no restart.
+   *
+   * @param calls the methods that ran when the bean was created
+   * @param values the stored values that the bean was created with
    */
   private void examine(CallGraph.Classes classes, Class<?> bean, List<Step> calls, Values values) {
     CodeWalk again =
@@ -342,8 +353,8 @@ final class StartupCode {
       doubt.accept(ClassFile.title(call.owner(), call.name()), walk(classes, bean, List.of(call)));
     }
     for (Step setter : calls(bean, StartupCode::hasValue)) {
-      // A @Value setter is not called again when another field that it reads changes. So record
-      // those fields as read only at startup.
+      // A @Value setter is called again only when its own value changes. If it also reads other
+      // fields, it misses their changes, so record those fields as read only at startup.
       CodeWalk access = walk(classes, bean, List.of(setter));
       access.read.removeIf(
           field -> access.written.contains(field) || field.getType().getName().endsWith("Builder"));

@@ -64,8 +64,9 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
   }
 
   /**
-   * Treats this thread's property lookups as made at startup while the condition holds. A change of
-   * such a property may need a restart.
+   * Treats this thread's property lookups as those of startup code for as long as {@code condition}
+   * returns true. Startup code is assumed to keep the values that it reads, so changing one of
+   * those properties may need a restart.
    */
   public void startingWhile(BooleanSupplier condition) {
     lookups.creating(condition);
@@ -99,8 +100,9 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
   }
 
   /**
-   * Runs code without recording its lookups as the application's. If this thread is validating new
-   * values, the code sees those.
+   * Runs code whose property lookups must not be recorded as reads by the application. If this
+   * thread is validating a change, the code sees the new values under validation, and otherwise the
+   * current ones.
    */
   <T> T inAttempt(Supplier<T> code) {
     return attempt().isPresent() ? code.get() : unrecorded(code);
@@ -115,8 +117,8 @@ public final class StorePropertySource extends EnumerablePropertySource<Object>
   }
 
   /**
-   * Returns the names without copying them, because Boot checks at each lookup whether they have
-   * changed.
+   * Returns the internal array of property names, not a copy. Boot calls this method at each
+   * property lookup to see whether the names have changed, so it must be cheap.
    */
   @Override
   public String[] getPropertyNames() {

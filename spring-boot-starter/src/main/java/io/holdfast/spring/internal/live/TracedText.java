@@ -22,12 +22,17 @@ final class TracedText {
   /**
    * A stored value that occurs in the text.
    *
-   * @param text the unexpanded value; for a literal value, the text that the application gets
-   * @param allowed whether the application lets it contain code
+   * @param name the name of its property
+   * @param text the value with its placeholders unresolved; for a literal value, the text that the
+   *     application gets
+   * @param literal whether it was stored as a literal value, which must reach the application
+   *     unexpanded
+   * @param allowed whether the application lets it contain SpEL code
    */
   record Origin(String name, String text, boolean literal, boolean allowed) {
     /**
-     * Returns a copy that is not marked as literal, for a text that is only derived from the value.
+     * Returns a copy with {@code literal} set to false. It is used for a fragment of the stored
+     * value, because only the whole value counts as literal.
      */
     Origin changed() {
       return new Origin(name, text, false, allowed);
@@ -44,8 +49,9 @@ final class TracedText {
   private static final PropertyPlaceholderHelper PLACEHOLDERS =
       new PropertyPlaceholderHelper("${", "}", ":", '\\', true);
 
-  // Unicode noncharacters that mark stored values in a text. A value is written as NUMBER, the
-  // index of its origin, START, the value and END.
+  // Unicode noncharacters that are put around stored values while placeholders are resolved, so
+  // that the values can be found in the result. A marked value has the form NUMBER + index + START
+  // + value + END, where the index identifies the stored property.
   private static final String NUMBER = "\ufdd0";
   private static final String START = "\ufdd1";
   private static final String END = "\ufdd2";
@@ -117,8 +123,8 @@ final class TracedText {
               if (found.origin.isEmpty()) {
                 return name.startsWith("random.") ? RANDOM + value : value;
               }
-              // Spring detects circular placeholders by comparing their text, so the same stored
-              // value must always get the same number.
+              // Give the same stored value the same index in its marker each time. Spring detects
+              // circular placeholders by comparing their text, which includes the markers.
               origins.putIfAbsent(found.origin.get(), origins.size());
               return NUMBER + origins.get(found.origin.get()) + START + value + END;
             });
@@ -145,14 +151,19 @@ final class TracedText {
     return new TracedText(mark.appendTail(text).toString(), spans);
   }
 
-  /** Throws if a value that is marked as literal has a placeholder, which Spring would expand. */
+  /**
+   * Throws if the text contains a stored literal value that looks like a placeholder. A literal
+   * value must reach the application unchanged, but Spring would expand it in a second pass.
+   */
   void checkLiterals() {
     checkExpanded(origin -> origin.literal);
   }
 
   /**
-   * Throws if the text has a SpEL expression and a stored value in it has a placeholder, which a
-   * second expansion could turn into code.
+   * Throws if the text has a SpEL expression and contains a stored value that still has a
+   * placeholder. A second pass of placeholder expansion could turn that into code.
+   *
+   * @param prefix the delimiter that starts an expression
    */
   void checkOperands(String prefix) {
     if (text.contains(prefix)) {
@@ -174,8 +185,9 @@ final class TracedText {
   }
 
   /**
-   * Marks each occurrence of these stored values in the text. If placeholders may have been
-   * expanded further, the fragments of each value between placeholder characters are marked too.
+   * Searches the text for these stored values, and marks each match as coming from the store. A
+   * value with placeholder syntax may have been expanded, and so no longer appear as a whole. In
+   * that case, its fragments between the placeholder characters are searched for too.
    *
    * @param expandsAgain whether the text was expanded twice, so that a value may have become part
    *     of one of the application's own placeholders
@@ -195,7 +207,10 @@ final class TracedText {
     }
   }
 
-  /** Marks each occurrence of a substring in the text as coming from this stored value. */
+  /**
+   * Marks each occurrence of {@code part} in the text as coming from the stored value
+   * {@code origin}.
+   */
   void assume(Origin origin, String part) {
     boolean isWord = WORD.matcher(part).matches();
     int at = part.isEmpty() ? -1 : text.indexOf(part);
@@ -206,9 +221,13 @@ final class TracedText {
   }
 
   /**
-   * Returns the text for Spring to evaluate, after checking that no stored value in it is code.
+   * Returns the text for Spring to evaluate, after checking that no stored value in it is SpEL
+   * code.
    *
-   * @throws StoredCodeException if it would run stored text
+   * @param prefix the delimiter that starts an expression, normally a hash sign and an opening
+   *     brace
+   * @param suffix the delimiter that ends an expression
+   * @throws StoredCodeException if Spring would run stored text as code
    */
   String checked(String prefix, String suffix) {
     BitSet stored = new BitSet();

@@ -16,8 +16,9 @@ import org.springframework.util.ReflectionUtils;
  */
 record TypedLookup(Environment environment, String name, Class<?> type) implements Target {
   /**
-   * Observes the conversion that follows a lookup, because a property source does not learn the
-   * requested type.
+   * Starts recording typed lookups, such as {@code environment.getProperty(name, Integer.class)}.
+   * Spring does not pass the requested type to a property source. So this wraps the environment's
+   * conversion service, which Spring calls with that type right after the lookup.
    */
   static void observe(BeanTracker beans) {
     ConfigurableEnvironment environment = beans.context().getEnvironment();
@@ -57,7 +58,10 @@ record TypedLookup(Environment environment, String name, Class<?> type) implemen
     return "Environment.getProperty()";
   }
 
-  /** Returns no declarations, because the lookups made so far differ between instances. */
+  /**
+   * Returns nothing for the application's schema. Which {@code getProperty} calls have run so far
+   * differs between instances of an application, but their schemas must be equal.
+   */
   @Override
   public List<Declaration> declarations() {
     return List.of();

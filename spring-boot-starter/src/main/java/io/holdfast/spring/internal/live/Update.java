@@ -46,8 +46,12 @@ final class Update {
   }
 
   /**
-   * Records that this startup code keeps the earlier values of the changed properties, so that they
-   * need a restart. Properties that the bean or field being updated has not read are skipped.
+   * Records that some changed properties need a restart, because startup code keeps their earlier
+   * values.
+   *
+   * @param code the startup code that has read the properties and will not read them again
+   * @param used the changed properties; those that this update's bean or field has not read are
+   *     skipped
    */
   void keptBy(Collection<StartupRead> code, List<Change.Effect> used) {
     used.stream()

@@ -29,7 +29,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
 public final class Updater implements Adapter {
   private static final System.Logger LOG = System.getLogger(Updater.class.getName());
 
-  /** A bean or field that was built from these stored values, and may have missed later changes. */
+  /**
+   * A bean or field that may have missed a configuration change, because it was created during one
+   * or from outdated values. It is brought up to date afterwards.
+   *
+   * @param values the stored values that it was created with
+   */
   private record Late(Target target, Values values) {}
 
   private final StorePropertySource source;
@@ -100,8 +105,11 @@ public final class Updater implements Adapter {
   }
 
   /**
-   * Starts tracking a context. Boot may have converted its environment to a new object since the
-   * store was opened.
+   * Starts tracking the beans of a Spring context. The environment is taken from the context,
+   * because Boot may have replaced the one that it had when the store was opened.
+   *
+   * @param applicationSources the sources of the {@code SpringApplication}, such as its main class
+   * @param follows whether the context's beans are updated when stored values change
    */
   public BeanTracker attach(
       ConfigurableApplicationContext context, Set<Object> applicationSources, boolean follows) {
@@ -153,8 +161,8 @@ public final class Updater implements Adapter {
     announced = previous;
     try {
       refresh.progress.applying(true);
-      // Call targets() early: it analyzes the bytecode of new beans, which must not happen while
-      // beanLock is held.
+      // Called only for its side effect: it analyzes the bytecode of new beans. Do that now,
+      // because it must not happen later in the change, while beanLock is held.
       contexts.targets();
       steps.run();
     } finally {
@@ -171,8 +179,9 @@ public final class Updater implements Adapter {
   }
 
   /**
-   * Returns false: validation cannot overlap with applying a change, because it compares a new
-   * properties object with the one that the previous change has set.
+   * Returns false: the next change cannot be validated while the previous one is still being
+   * applied to the beans. Validation compares a newly bound {@code @ConfigurationProperties} object
+   * with the one that the previous change leaves behind.
    */
   @Override
   public boolean preparesDuringCommit() {

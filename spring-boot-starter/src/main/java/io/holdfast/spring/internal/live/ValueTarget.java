@@ -19,8 +19,9 @@ import org.springframework.core.MethodParameter;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * A field, method or constructor with {@code @Value}. Fields and setters are updated live; the rest
- * is only validated.
+ * A field, method or constructor that gets a value through {@code @Value}. When the value changes,
+ * a field is set again and a setter is called again. For anything else, such as a constructor, the
+ * new value is only validated.
  */
 final class ValueTarget implements Target {
   private record Point(String expression, DependencyDescriptor descriptor) {}

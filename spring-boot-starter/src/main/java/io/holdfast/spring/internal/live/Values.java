@@ -35,7 +35,8 @@ final class Values {
   private final NameOrder order;
 
   /**
-   * Caches the last result of {@link #movedRulesIn}, which is called for each property of a change.
+   * The last result of {@link #movedRulesIn}. It is cached because that method is called once for
+   * each property that a configuration change affects.
    */
   private volatile MovedRules movedRules;
 
@@ -84,7 +85,11 @@ final class Values {
     this.bySpelling = sameNames.bySpelling;
   }
 
-  /** The values of a later snapshot. A change of values alone reuses the indexes of the names. */
+  /**
+   * Returns the {@code Values} for a later snapshot. If the properties keep their names and order,
+   * and none gains or loses a placeholder, the result shares this object's indexes of the names
+   * instead of rebuilding them.
+   */
   Values changedTo(ConfigSnapshot next) {
     for (String name : snapshot.differences(next)) {
       if (snapshot.isListed(name) != next.isListed(name)

@@ -110,8 +110,9 @@ final class BoundClass {
             root, type, fromFactory || group.target().getBindMethod() == BindMethod.JAVA_BEAN);
       }
       if (isClosed(group)) {
-        // The binder leaves an empty value unbound, which is an error with ignoreUnknownFields =
-        // false. So these properties must not be empty.
+        // This class has ignoreUnknownFields = false, so any unbound property makes startup fail.
+        // Spring's binder leaves an empty value unbound, so forbid empty values, except for lists
+        // and nested objects.
         walk.found.stream()
             .filter(one -> !one.is(Trait.LIST) && one.type != ValueType.GROUP)
             .forEach(one -> one.set(Trait.MAY_BE_EMPTY, false));
@@ -186,7 +187,8 @@ final class BoundClass {
     if (!type.asMap().getGeneric(0).toClass().isAssignableFrom(String.class)) {
       unchecked.add("the keys of", map.name, "they are not text");
     }
-    // Limit the depth, because a map may contain its own type.
+    // Stop descending into the map's value type once the property name is very deep. A map type can
+    // be recursive, as in "class Tree extends HashMap<String, Tree>".
     if (BoundNames.pattern(map.name).size() > 2 * DEPTH_MAX) {
       value = ResolvableType.forClass(Object.class);
     }
@@ -194,8 +196,12 @@ final class BoundClass {
   }
 
   /**
-   * Returns the name pattern of a map's entries. The binder allows dots in a key only for some
-   * value types.
+   * Returns the pattern that matches the property names of a map's entries: {@code NAME.**} if a
+   * map key may contain dots, and otherwise {@code NAME.*}. Spring's binder allows dots only for
+   * simple value types, such as strings and enums.
+   *
+   * @param map the map's property name
+   * @param value the type of the map's values
    */
   static String entriesOf(String map, ResolvableType value) {
     boolean dotted =
@@ -262,8 +268,9 @@ final class BoundClass {
     }
     Object initial =
         ReflectionUtils.getField(member.field().orElseThrow(), owner.initial.get().orElseThrow());
-    // The binder replaces a Kotlin parameter's default object as soon as one of that object's
-    // properties is set.
+    // Treat the nested object as newly created if the field is null. Do the same if it is the
+    // default argument of a Kotlin constructor and differs from a new object: Spring's binder
+    // discards that default as soon as one of the nested object's properties is set.
     if (initial == null
         || (constructed
             && KotlinDetector.isKotlinType(type.toClass())
@@ -275,8 +282,9 @@ final class BoundClass {
   }
 
   /**
-   * Returns whether a Kotlin {@code lateinit} property requires a value. One inside an optional
-   * object does not, because it may not be meant for binding at all.
+   * Returns whether a Kotlin {@code lateinit} property must be set in the configuration, because
+   * nothing else initializes it. This is false inside a nested object that Spring creates only if
+   * one of its properties is set, because that property may not be meant for binding at all.
    */
   private static boolean needsLateValue(Place owner, Member member) {
     return member.isLateinit()

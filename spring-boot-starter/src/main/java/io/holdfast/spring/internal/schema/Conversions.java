@@ -71,7 +71,8 @@ final class Conversions {
   /** A sample type, used to test how this version of Spring binds a text to a nested object. */
   record Probe(String member) {}
 
-  // Probe these conversions, because they differ between versions of Spring.
+  // Whether Spring's binder accepts these edge cases, such as "+0x1" for an integer. They are tried
+  // out at run time, because the result differs between versions of Spring.
   private final boolean plusHex = binds("+0x1", Integer.class);
   private final boolean emptyMap = binds("", Map.class);
   private final boolean emptyObject = binds("", Probe.class);
@@ -86,8 +87,9 @@ final class Conversions {
 
   Conversions(ConfigurableListableBeanFactory beans) {
     ConversionService service = beans.getConversionService();
-    // A child context that a library created has no conversion service, which does not mean that
-    // Boot's was replaced. Its binder uses Boot's, and property editors convert @Value.
+    // Find out whether the application has replaced Boot's conversion service. A missing service
+    // counts as replaced, except in a child context: one that a library creates normally has none.
+    // There, @ConfigurationProperties use Boot's conversions, and @Value uses property editors.
     replaced =
         service == null
             ? beans.getParentBeanFactory() == null

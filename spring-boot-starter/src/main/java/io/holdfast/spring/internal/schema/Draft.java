@@ -42,8 +42,8 @@ final class Draft {
   }
 
   /**
-   * Marks the property as required. It may then be empty only if it is a list that allows that,
-   * because other empty values would be bound as null.
+   * Marks the property as required. That also forbids an empty value, which Spring would bind as
+   * null. The exception is a list that already accepts an empty value.
    */
   void require() {
     set(Trait.REQUIRED, true);

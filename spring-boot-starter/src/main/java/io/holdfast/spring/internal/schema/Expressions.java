@@ -51,8 +51,13 @@ final class Expressions {
   }
 
   /**
-   * Adds the properties in an expression's placeholders. If one placeholder is the entire
-   * expression, {@code whole} creates its declaration from its name.
+   * Declares each property that a placeholder in an expression refers to, such as {@code port} in
+   * {@code ${port:80}}.
+   *
+   * @param live whether a change takes effect without a restart
+   * @param isText whether the expression's result is used as a string
+   * @param whole creates the declaration from the property's name, if a single placeholder is the
+   *     entire expression
    */
   private void add(String expression, boolean live, boolean isText, Function<String, Draft> whole) {
     for (Placeholder placeholder : Placeholder.in(expression)) {
@@ -92,8 +97,9 @@ final class Expressions {
     String after = expression.substring(placeholder.end());
     Predicate<String> rejects = value -> SpelText.check(before, value, after).isPresent();
     if (rejects.test("(")) {
-      // The placeholder is in a SpEL expression, outside quotes, so its value must be an operand
-      // such as a number. Declare no restriction if a bare word is accepted too, as for a map key.
+      // A parenthesis is rejected, so the placeholder is inside a SpEL expression and outside
+      // quotes. Its value must then be an operand, such as a number. But where a bare word is
+      // accepted too, as in a map key, declare no restriction.
       return Optional.of(Trait.OPERAND).filter(any -> rejects.test("word"));
     }
     return Optional.of(

@@ -115,7 +115,13 @@ record Member(
         .orElse(ResolvableType.forClass(Object.class));
   }
 
-  /** Returns the accessor methods by property name, those of subclasses first. */
+  /**
+   * Finds the getters or setters of a class, keyed by JavaBean property name. In each list, the
+   * methods of a subclass come before those of its superclasses.
+   *
+   * @param parameters the number of parameters: 0 for getters, 1 for setters
+   * @param prefixes how the methods' names start, such as {@code get} and {@code is}
+   */
   private static Map<String, List<Method>> accessors(
       ResolvableType owner, int parameters, String... prefixes) {
     int hidden = Modifier.PRIVATE | Modifier.PROTECTED | Modifier.ABSTRACT | Modifier.STATIC;

@@ -37,7 +37,10 @@ final class Metadata {
   private static final Pattern CONTAINER =
       Pattern.compile("java\\.util\\.(?:List<|Set<|(Map)<[\\w.$]+,)([\\w.$]+)>");
 
-  /** Matches the settings that every application binds, without a bean. */
+  /**
+   * Matches the properties that Spring Boot itself binds in every application, even though no
+   * {@code @ConfigurationProperties} bean declares them.
+   */
   private static final Pattern ALWAYS_READ =
       Pattern.compile(
           "spring\\.main\\.(?!show-banner|web-environment|cloud-platform).*|spring\\.output\\.ansi\\.enabled");
@@ -111,9 +114,12 @@ final class Metadata {
   }
 
   /**
-   * Returns the settings in the metadata that no bean binds.
+   * Returns the properties that the configuration metadata of Boot and libraries describes, but
+   * that no bean of the application binds.
    *
-   * @param closed the prefixes under which an unbound name makes startup fail
+   * @param bound the properties that the application's beans bind, which are left out
+   * @param closed the prefixes under which an unbound property makes startup fail; their properties
+   *     are left out too
    */
   List<Setting> settings(Conversions conversions, RuntimeSchema bound, List<String> closed) {
     List<Setting> settings = new ArrayList<>();

@@ -59,10 +59,12 @@ final class OtherSources {
   private boolean valuesKnown = true;
 
   /**
-   * Reads the sources.
+   * Collects the property names and values from a context's environment.
    *
-   * @param forFile whether the schema is for another deployment, so that only files count
-   * @param declared the names to look up in a source that cannot list its own
+   * @param forFile whether the schema is written to a file for use in other deployments. Only
+   *     configuration files count then, and not environment variables or other sources
+   * @param declared the property names to look up in a source that cannot list its names
+   * @param unchecked collects what the store will be unable to check, with the reasons
    */
   OtherSources(
       ConfigurableApplicationContext context,
@@ -107,8 +109,10 @@ final class OtherSources {
   }
 
   /**
-   * Returns the names of the lists that a name may belong to, and the name itself. In an
-   * environment variable, {@code _0} starts a list.
+   * Returns a property's name and the name of the list that it may be an element of, each reduced
+   * to lowercase letters and digits. For example, {@code hosts[0]} gives {@code hosts0} and
+   * {@code hosts}, as does the environment variable {@code HOSTS_0}. The result may have
+   * duplicates.
    */
   private static List<String> rootsOf(String name) {
     return Stream.of(name, Dialect.SPRING.root(name), name.replaceFirst("_0(_.*)?$", ""))
@@ -212,8 +216,9 @@ final class OtherSources {
       return;
     }
     String letters = SpringNames.letters(draft.name);
-    // The store need not have a value if another source has one, or if the application has started
-    // without any.
+    // Do not require the property in the store if another property source sets it, or might do so.
+    // Nor is it required if no source sets it, since the application has started without it. That
+    // last rule does not apply inside an optional nested object, which may not have been created.
     if (!valuesKnown
         || elsewhere.contains(letters)
         || (draft.group.isEmpty() && !anywhere.contains(letters))) {

@@ -208,8 +208,9 @@ public final class SpringSchema {
   }
 
   /**
-   * Returns whether the application allows SpEL in a property's stored value, or may allow it in
-   * another property that this one's default refers to.
+   * Returns whether a property's value may contain SpEL. It may if the application allows SpEL for
+   * this property. It also may if the property's default has a placeholder and SpEL is allowed for
+   * any property, because the placeholder could refer to that one.
    */
   private boolean mayContainCode(Draft draft) {
     return provenance.allows(draft.name)
@@ -239,8 +240,12 @@ public final class SpringSchema {
   }
 
   /**
-   * Declares two further kinds of properties: framework settings whose value in the application's
-   * files has a placeholder, and secrets whose names do not look secret.
+   * Adds two kinds of properties to the schema that the application's code does not declare. One is
+   * framework settings whose value in the application's files has a placeholder. The other is
+   * secrets that cannot be recognized by their names.
+   *
+   * @param packaged the values in the application's files, by property name
+   * @param secrets the names of all properties that hold secrets
    */
   private void addIndirect(
       Map<String, String> packaged, Collection<String> secrets, RuntimeSchema runtime) {
@@ -272,7 +277,11 @@ public final class SpringSchema {
     }
   }
 
-  /** Returns the names of the secrets and of all properties they refer to, by normalized name. */
+  /**
+   * Finds the properties that hold secrets, judging by their names and default values, and all
+   * properties that their placeholders refer to. Returns a map from each one's normalized name to
+   * its name as written.
+   */
   private Map<String, String> secrets(List<OtherSources> sources) {
     Map<String, List<String>> values = new HashMap<>();
     TreeSet<String> pending = new TreeSet<>();

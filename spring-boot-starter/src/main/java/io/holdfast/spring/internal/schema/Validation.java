@@ -127,8 +127,8 @@ final class Validation {
   }
 
   /**
-   * Returns a member's initial value, from its getter if that is annotated, because it may supply
-   * its own default.
+   * Returns the value that a property has in {@code owner} before binding. If the getter has
+   * annotations, it is called instead of reading the field, because it may supply its own default.
    */
   private static Object initial(Member member, Object owner) {
     Optional<Method> getter =
