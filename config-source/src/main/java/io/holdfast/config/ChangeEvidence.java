@@ -367,8 +367,8 @@ final class ChangeEvidence implements EvidenceSource {
   }
 
   /**
-   * Returns whether a property has a different effective value with the stored values in
-   * {@code other} than with the store's current values.
+   * Returns whether a property has a different effective value with the stored values in {@code
+   * other} than with the store's current values.
    */
   private boolean differs(HoldfastConfigSource source, String name, ConfigSnapshot other) {
     return !text(source, name, other).equals(text(source, name, store.snapshot()));

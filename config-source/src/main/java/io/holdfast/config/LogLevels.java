@@ -58,8 +58,8 @@ final class LogLevels {
   private boolean started;
 
   /**
-   * Sets the loggers' levels from the Config's log level properties, such as
-   * {@code holdfast.log.level}.
+   * Sets the loggers' levels from the Config's log level properties, such as {@code
+   * holdfast.log.level}.
    *
    * @param changed the properties that have changed since the last call
    * @return the log level properties that cannot be applied, each with the reason
@@ -142,8 +142,8 @@ final class LogLevels {
 
   /**
    * Returns the name of the property that decides a logger's level; empty if none sets it. If
-   * several do, the alphabetically first name wins. So {@code holdfast.log.*} wins over
-   * {@code quarkus.log.*}, and {@code category."a.b".level} over {@code category.a.b.level}.
+   * several do, the alphabetically first name wins. So {@code holdfast.log.*} wins over {@code
+   * quarkus.log.*}, and {@code category."a.b".level} over {@code category.a.b.level}.
    */
   private Optional<String> strongestFor(Logger logger) {
     return settings.entrySet().stream()

@@ -65,8 +65,8 @@ final class SettingExpressions {
 
   /**
    * Looks up a secret setting, such as a password, and warns if it is empty because of an unset
-   * variable. The warning names the variable only if the whole value is one reference, as in
-   * {@code ${PASSWORD}}. Otherwise, what looks like a variable's name may be part of the secret.
+   * variable. The warning names the variable only if the whole value is one reference, as in {@code
+   * ${PASSWORD}}. Otherwise, what looks like a variable's name may be part of the secret.
    */
   private Optional<String> secret(String key) {
     Optional<String> value;
@@ -91,8 +91,8 @@ final class SettingExpressions {
   /**
    * Returns the value of a secret setting, such as a password, without expression expansion; empty
    * if the key is not set. If the key refers to an unset property, the result is an empty string.
-   * The setting thus still counts as set, so that an additional Holdfast source (under
-   * {@code holdfast.config.more}) does not inherit the first source's secret.
+   * The setting thus still counts as set, so that an additional Holdfast source (under {@code
+   * holdfast.config.more}) does not inherit the first source's secret.
    */
   private Optional<String> literal(String key) {
     return sources.written(key).map(set -> LiteralSecrets.of(key, sources::written).orElse(""));

@@ -6,9 +6,9 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Takes the default of {@code --write-out} from the variable {@code HOLDFAST_WRITE_OUT} or
- * {@code ETCDCTL_WRITE_OUT}. The variable is ignored if the command does not support the format
- * that it names.
+ * Takes the default of {@code --write-out} from the variable {@code HOLDFAST_WRITE_OUT} or {@code
+ * ETCDCTL_WRITE_OUT}. The variable is ignored if the command does not support the format that it
+ * names.
  */
 public final class OutputFormatDefault implements IDefaultValueProvider {
   @Override

@@ -147,8 +147,8 @@ final class LiveValues {
   }
 
   /**
-   * Tracks an injection point only to find out which properties it depends on. Unlike
-   * {@link #add(ValuePoint)}, this does not record that the application needs the value.
+   * Tracks an injection point only to find out which properties it depends on. Unlike {@link
+   * #add(ValuePoint)}, this does not record that the application needs the value.
    */
   void trace(ValuePoint point) {
     if (points.add(point)) {
@@ -182,8 +182,8 @@ final class LiveValues {
    * Returns the application's injection points and config mappings that depend on a property.
    *
    * @param removed whether the property was deleted. An injected map or list no longer reads a
-   *     deleted entry, so it is then matched by name instead: {@code hosts} matches
-   *     {@code hosts[1]}
+   *     deleted entry, so it is then matched by name instead: {@code hosts} matches {@code
+   *     hosts[1]}
    */
   Set<ValuePoint> declaredFrom(String name, boolean removed) {
     List<String> names = List.of(name, ListNames.root(name));

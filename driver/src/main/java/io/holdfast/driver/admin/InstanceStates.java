@@ -15,8 +15,8 @@ public record InstanceStates(
     boolean permitted, int invalid, List<Instance> instances, Map<String, List<State>> properties) {
 
   /**
-   * A running instance of the application whose active profiles are exactly those given to
-   * {@link Schemas#instanceStates}.
+   * A running instance of the application whose active profiles are exactly those given to {@link
+   * Schemas#instanceStates}.
    *
    * @param startFallback the properties for which the instance started with the values of the last
    *     successful start instead of the stored ones, because an earlier start had failed

@@ -160,10 +160,10 @@ public interface Schemas {
   }
 
   /**
-   * Returns the effective properties of an application, for showing them to a user. Unless
-   * {@code reveal} is true, the values of secrets are omitted. Here, values that are encrypted at
-   * rest also count as secrets, unless that was disabled with the command {@code holdfast
-   * encryption unmask}.
+   * Returns the effective properties of an application, for showing them to a user. Unless {@code
+   * reveal} is true, the values of secrets are omitted. Here, values that are encrypted at rest
+   * also count as secrets, unless that was disabled with the command {@code holdfast encryption
+   * unmask}.
    */
   default ApplicationProperties propertiesToShow(
       String prefix, String application, List<String> profiles, boolean reveal, String dialect) {

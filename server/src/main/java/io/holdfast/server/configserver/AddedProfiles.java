@@ -35,9 +35,9 @@ final class AddedProfiles {
   private AddedProfiles() {}
 
   /**
-   * Returns the requested applications and profiles, plus the profiles that their properties
-   * {@code spring.profiles.include} and {@code spring.profiles.group} activate. If those activate
-   * none, the result equals {@code selection}.
+   * Returns the requested applications and profiles, plus the profiles that their properties {@code
+   * spring.profiles.include} and {@code spring.profiles.group} activate. If those activate none,
+   * the result equals {@code selection}.
    *
    * @param resolved the properties of the layers in {@code selection}
    * @param expansion replaces the {@code ${...}} references in a value

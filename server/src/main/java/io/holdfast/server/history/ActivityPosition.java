@@ -25,8 +25,8 @@ record ActivityPosition(long revision, String target) implements Comparable<Acti
    * The pagination token of the activity list. It names only an entry that the caller may read, so
    * it reveals nothing about other teams.
    *
-   * @param period the requested time span as absolute times, because a relative time such as
-   *     {@code 2h} would move from page to page
+   * @param period the requested time span as absolute times, because a relative time such as {@code
+   *     2h} would move from page to page
    * @param after the entry after which the next page starts
    */
   record PageToken(Period period, ActivityPosition after) {

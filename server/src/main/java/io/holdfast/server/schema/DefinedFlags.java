@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * Looks up which feature flags will be defined, once a write is applied, in the keys named
- * {@code flagd}. Those hold flag definitions in the JSON format of OpenFeature's flagd. Each key is
- * parsed once. Use a new object for each write that is checked.
+ * Looks up which feature flags will be defined, once a write is applied, in the keys named {@code
+ * flagd}. Those hold flag definitions in the JSON format of OpenFeature's flagd. Each key is parsed
+ * once. Use a new object for each write that is checked.
  */
 final class DefinedFlags {
   private final StoreView store;

@@ -124,8 +124,8 @@ final class Ledgers {
    * back to a default that applications without a record share. That default is raised to at least
    * {@code floor}, because evicted history would otherwise appear restorable.
    *
-   * @param sharedFloor which default to raise: {@code UndoTable.FLOOR}, or
-   *     {@code UndoTable.FORGOTTEN} for applications without keys
+   * @param sharedFloor which default to raise: {@code UndoTable.FLOOR}, or {@code
+   *     UndoTable.FORGOTTEN} for applications without keys
    */
   private void forget(Key application, byte sharedFloor, long floor) {
     long before = table.revision(sharedFloor, UndoTable.NO_NAME).orElseThrow();

@@ -9,10 +9,9 @@ import java.util.List;
 /**
  * Determines which layers a key belongs to, so that the undo log can record its changes there.
  *
- * <p>A layer's prefix is a root followed by {@code NAME[,PROFILE]/}, as in
- * {@code config/shop,prod/}. The root is the start of the key up to its first path segment
- * {@code config/}, or one of the configured roots. This works on bytes, because it runs for every
- * write.
+ * <p>A layer's prefix is a root followed by {@code NAME[,PROFILE]/}, as in {@code
+ * config/shop,prod/}. The root is the start of the key up to its first path segment {@code
+ * config/}, or one of the configured roots. This works on bytes, because it runs for every write.
  *
  * @param roots the root prefixes that were configured in addition to the default
  */

@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
  * The stored definition of a webhook (docs/adr/0093). Its URL and its signing secret are never
  * quoted in a message.
  *
- * @param target the key prefix of the only application whose events it receives, such as
- *     {@code config/shop/}; empty for all applications
+ * @param target the key prefix of the only application whose events it receives, such as {@code
+ *     config/shop/}; empty for all applications
  * @param console the URL of Holdfast's web console, with a trailing slash
  * @param profiles the profiles whose events it receives; empty for all. Events of layers without a
  *     profile are always received

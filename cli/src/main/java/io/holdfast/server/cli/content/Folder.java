@@ -123,9 +123,9 @@ public record Folder(String path, KeyRange range) {
   }
 
   /**
-   * Returns the key prefixes of this application's profiles that have keys, such as
-   * {@code config/shop,dev/} if this folder is {@code config/shop/}. The list is empty if the user
-   * may not read them.
+   * Returns the key prefixes of this application's profiles that have keys, such as {@code
+   * config/shop,dev/} if this folder is {@code config/shop/}. The list is empty if the user may not
+   * read them.
    *
    * @param revision the revision to read at; 0 for the latest
    */

@@ -89,8 +89,8 @@ final class ConfigServerDifferences {
 
   /**
    * Checks an application's files for properties that Spring Cloud Config Server would resolve
-   * differently. Call it once for each application. Pass the shared layer, named
-   * {@code application}, first.
+   * differently. Call it once for each application. Pass the shared layer, named {@code
+   * application}, first.
    */
   void add(Comparison one) {
     if (one.files().stream().noneMatch(file -> file.source().spring())) {

@@ -410,9 +410,9 @@ final class Planner {
 
   /**
    * Returns the changes to write in the same revision as those of a shared layer, including the
-   * layer's own. If a property moves from the shared layer to one of the applications in
-   * {@code others}, that application's changes are included if they fit. Otherwise the property
-   * would be missing between two revisions.
+   * layer's own. If a property moves from the shared layer to one of the applications in {@code
+   * others}, that application's changes are included if they fit. Otherwise the property would be
+   * missing between two revisions.
    */
   private Changes join(Comparison shared, Set<String> others) {
     Set<String> leaving = shared.names(Comparison.DELETES).collect(Collectors.toSet());
@@ -537,9 +537,9 @@ final class Planner {
   }
 
   /**
-   * Maps the name of each application that changes to a hash of its changes
-   * ({@link Comparison#digestOfChanges}). The hashes are empty strings if this planner was created
-   * without hashing.
+   * Maps the name of each application that changes to a hash of its changes ({@link
+   * Comparison#digestOfChanges}). The hashes are empty strings if this planner was created without
+   * hashing.
    */
   SortedMap<String, String> changed() {
     return changed;

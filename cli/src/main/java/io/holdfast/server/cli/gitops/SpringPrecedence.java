@@ -74,8 +74,8 @@ final class SpringPrecedence {
 
   /**
    * Returns a predicate that tests whether the application's own files set a property of a given
-   * name. In the store, such a property overrides the value from a shared file such as
-   * {@code application-prod.yml}.
+   * name. In the store, such a property overrides the value from a shared file such as {@code
+   * application-prod.yml}.
    */
   private Predicate<String> hiddenBy(String application, List<ApplicationFile> files) {
     Dialect dialect = files.get(0).dialect();
@@ -182,8 +182,8 @@ final class SpringPrecedence {
   }
 
   /**
-   * Returns a note for each value that {@link #merge} has copied from a shared file, such as
-   * {@code application-prod.yml}, into the application's own layer. The copy makes the value take
+   * Returns a note for each value that {@link #merge} has copied from a shared file, such as {@code
+   * application-prod.yml}, into the application's own layer. The copy makes the value take
    * precedence, as it does in Spring Cloud Config.
    *
    * @throws CommandFailure if the original is encrypted at rest and the copy would not be

@@ -9,9 +9,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The options that control how {@code holdfast apply} writes, such as {@code --draft} and
- * {@code --in-steps}. {@code holdfast plan} takes them too, because they affect whether a change
- * would be refused.
+ * The options that control how {@code holdfast apply} writes, such as {@code --draft} and {@code
+ * --in-steps}. {@code holdfast plan} takes them too, because they affect whether a change would be
+ * refused.
  */
 final class WriteOptions {
   @Mixin private OverrideOption override = new OverrideOption();

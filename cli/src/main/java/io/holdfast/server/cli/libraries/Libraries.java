@@ -29,8 +29,8 @@ import java.util.zip.ZipOutputStream;
  *     describes
  * @param files the names of the poms and jars in {@code directory}
  * @param server the directory with the server's files
- * @param serverFiles the files, relative to {@code server}, that are added to the
- *     {@code holdfast-testing} jar when it is installed
+ * @param serverFiles the files, relative to {@code server}, that are added to the {@code
+ *     holdfast-testing} jar when it is installed
  */
 record Libraries(
     Path directory,

@@ -38,8 +38,8 @@ final class LibraryBuild {
 
   /**
    * Builds the libraries in a Git clone, and returns the directory that contains their jars and
-   * poms. An existing build is reused if the environment variable {@code HOLDFAST_BUILD} is
-   * {@code never}.
+   * poms. An existing build is reused if the environment variable {@code HOLDFAST_BUILD} is {@code
+   * never}.
    */
   static Path run(Path clone, PrintWriter progress) throws IOException, InterruptedException {
     Path target = clone.resolve("packaging/libraries/target");

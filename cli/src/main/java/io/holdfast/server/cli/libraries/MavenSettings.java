@@ -35,8 +35,8 @@ final class MavenSettings {
 
   /**
    * Returns the directory of the local Maven repository. As in Maven, the first of these wins:
-   * {@code maven.repo.local} in {@code MAVEN_ARGS}, the same in {@code MAVEN_OPTS},
-   * {@code localRepository} in {@code settings.xml}, and {@code ~/.m2/repository}.
+   * {@code maven.repo.local} in {@code MAVEN_ARGS}, the same in {@code MAVEN_OPTS}, {@code
+   * localRepository} in {@code settings.xml}, and {@code ~/.m2/repository}.
    */
   static Path localRepository(Path userHome, Map<String, String> environment) {
     String arguments = environment.getOrDefault("MAVEN_ARGS", "");

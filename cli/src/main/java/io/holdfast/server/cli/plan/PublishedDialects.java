@@ -64,7 +64,8 @@ public final class PublishedDialects {
    * assume another. The keys are written by then, so a failure is only a warning.
    *
    * @param used the dialect of each application, by its key prefix
-   * @param overrule whether to replace a dialect that the store already knows
+   * @param overrule whether to replace a dialect that the store only presumes. One that the
+   *     application has declared is never replaced.
    */
   public void record(Map<String, Dialect> used, boolean overrule, Consumer<String> notes) {
     ask(List.copyOf(used.keySet()))

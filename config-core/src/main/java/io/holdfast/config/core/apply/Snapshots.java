@@ -66,9 +66,9 @@ public record Snapshots(Map<LiveStore, ConfigSnapshot> byStore) {
   }
 
   /**
-   * Returns a copy in which the properties named in {@code units} have their values from
-   * {@code earlier}. Each name, as {@link Rejection#unit} returns it, covers all elements of a list
-   * under every profile, so a list is always reverted as a whole.
+   * Returns a copy in which the properties named in {@code units} have their values from {@code
+   * earlier}. Each name, as {@link Rejection#unit} returns it, covers all elements of a list under
+   * every profile, so a list is always reverted as a whole.
    */
   Snapshots keeping(Set<String> units, Snapshots earlier) {
     if (units.isEmpty()) {

@@ -66,8 +66,8 @@ final class Refill {
 
   /**
    * Returns whether the property {@code name} is in {@code written}, the names of the properties
-   * that the store has now. A list counts as one property, whether it is written as
-   * {@code hosts=a,b} or as {@code hosts[0]} and {@code hosts[1]}.
+   * that the store has now. A list counts as one property, whether it is written as {@code
+   * hosts=a,b} or as {@code hosts[0]} and {@code hosts[1]}.
    */
   private boolean isIn(Set<String> written, String name) {
     return written.contains(name)

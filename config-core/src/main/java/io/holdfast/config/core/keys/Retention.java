@@ -193,9 +193,9 @@ public final class Retention {
   }
 
   /**
-   * Returns the keys in {@code lost} that the application keeps using, because no key in
-   * {@code stored} replaces them. If there are any, also adds the layer's prefix and the names of
-   * the stored keys to {@code entries}, from which the caller builds {@link SourceKeys#retained}.
+   * Returns the keys in {@code lost} that the application keeps using, because no key in {@code
+   * stored} replaces them. If there are any, also adds the layer's prefix and the names of the
+   * stored keys to {@code entries}, from which the caller builds {@link SourceKeys#retained}.
    */
   private List<KeyValue> retain(
       String layer, List<KeyValue> lost, List<KeyValue> stored, Set<String> entries) {

@@ -210,8 +210,8 @@ public final class StoredKeys {
   /**
    * Returns the property that {@code winner}, the candidate value with the highest precedence,
    * sets. A key that holds a single property may override an entry of a document (such as a YAML
-   * file) in the same layer. The property then inherits that entry's position from
-   * {@code inDocuments}, so that map entries keep their order.
+   * file) in the same layer. The property then inherits that entry's position from {@code
+   * inDocuments}, so that map entries keep their order.
    */
   private static StoredProperty placed(StoredClaim winner, Map<String, EntryOrder> inDocuments) {
     EntryOrder order = inDocuments.get(winner.name());

@@ -43,8 +43,8 @@ public record SchemaTarget(
 
   /**
    * Returns the schema of the framework's own settings, such as Quarkus's. Whether each requires a
-   * restart follows the application's {@code holdfast.config.live-properties} and
-   * {@code holdfast.config.restart-properties}, if they list it.
+   * restart follows the application's {@code holdfast.config.live-properties} and {@code
+   * holdfast.config.restart-properties}, if they list it.
    */
   public RuntimeSchema runtimeAsListed(Collection<Setting> settings) {
     return RuntimeSchema.of(

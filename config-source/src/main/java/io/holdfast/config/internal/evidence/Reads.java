@@ -175,10 +175,10 @@ public final class Reads {
   }
 
   /**
-   * Returns whether to record a lookup of this name. A name with a profile, such as
-   * {@code %prod.greeting}, is not recorded, because the stored properties of active profiles are
-   * kept under their plain names. A name that the store lacks ({@code property} is null) is
-   * recorded only until the memory limit for such names is reached.
+   * Returns whether to record a lookup of this name. A name with a profile, such as {@code
+   * %prod.greeting}, is not recorded, because the stored properties of active profiles are kept
+   * under their plain names. A name that the store lacks ({@code property} is null) is recorded
+   * only until the memory limit for such names is reached.
    */
   private boolean isWanted(String name, StoredProperty property) {
     return !ProfileNames.isMarked(name)

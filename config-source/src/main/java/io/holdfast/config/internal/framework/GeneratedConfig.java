@@ -136,8 +136,8 @@ public final class GeneratedConfig {
 
   /**
    * Returns the candidates for the segments of Quarkus's property names, such as {@code http} and
-   * {@code port}. They are {@code *} and the string constants in the class file of
-   * {@code io.quarkus.runtime.generated.Config}, so a few are not really segments.
+   * {@code port}. They are {@code *} and the string constants in the class file of {@code
+   * io.quarkus.runtime.generated.Config}, so a few are not really segments.
    */
   private SortedSet<String> segments() throws IOException {
     try (InputStream file = generated.getResourceAsStream("Config.class")) {

@@ -17,9 +17,9 @@ public final class ServerLoaders {
   }
 
   /**
-   * Returns the key by which Open Liberty identifies a module's class loader, such as
-   * {@code WebModule:shop#front.war}. Returns an empty string if the loader has no key, or it
-   * cannot be read.
+   * Returns the key by which Open Liberty identifies a module's class loader, such as {@code
+   * WebModule:shop#front.war}. Returns an empty string if the loader has no key, or it cannot be
+   * read.
    */
   public static String libertyKey(ClassLoader loader) {
     boolean hasKey =

@@ -370,8 +370,8 @@ final class NeighborSources {
   }
 
   /**
-   * Returns why one of the other config sources may have properties that its
-   * {@code getPropertyNames} does not list; empty if all seem to list everything.
+   * Returns why one of the other config sources may have properties that its {@code
+   * getPropertyNames} does not list; empty if all seem to list everything.
    *
    * @param declared the names of the properties that the application reads. They are looked up in
    *     each source, to see whether it has a value for a name that it does not list

@@ -451,9 +451,9 @@ final class SchemaBuilder {
   }
 
   /**
-   * Returns whether a declaration stands for the entries of an injected map, such as
-   * {@code limits.*}, although another config source sets the whole map as one value, as in
-   * {@code limits=a=1;b=2}. The runtime then ignores properties for single entries.
+   * Returns whether a declaration stands for the entries of an injected map, such as {@code
+   * limits.*}, although another config source sets the whole map as one value, as in {@code
+   * limits=a=1;b=2}. The runtime then ignores properties for single entries.
    */
   private boolean isPartOfInlineMap(Declaration declared) {
     String name = declared.name();

@@ -140,8 +140,8 @@ abstract sealed class InnerConnection permits Splice, StreamSplice {
   }
 
   /**
-   * The client's end of the in-process connection to the HTTP server. It refers to its
-   * {@code InnerConnection}, so that the code that accepts the connection can find that object.
+   * The client's end of the in-process connection to the HTTP server. It refers to its {@code
+   * InnerConnection}, so that the code that accepts the connection can find that object.
    */
   static final class OuterChannel extends LocalChannel {
     private final InnerConnection splice;

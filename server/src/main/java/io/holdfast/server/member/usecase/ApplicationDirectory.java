@@ -137,9 +137,9 @@ public final class ApplicationDirectory {
   }
 
   /**
-   * Returns the key prefixes under which applications are usually stored. These are
-   * {@code config/}, and its equivalent for each tenant (such as {@code team-a/config/}) and for
-   * each key range that the caller may read.
+   * Returns the key prefixes under which applications are usually stored. These are {@code
+   * config/}, and its equivalent for each tenant (such as {@code team-a/config/}) and for each key
+   * range that the caller may read.
    *
    * @param recorded further prefixes to include: those configured for recording history
    */

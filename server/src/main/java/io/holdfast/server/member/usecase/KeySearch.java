@@ -31,9 +31,9 @@ public final class KeySearch {
   private KeySearch() {}
 
   /**
-   * Returns the key prefixes that extend a prefix up to the next slash. For example,
-   * {@code config/} and the key {@code config/shop/db/host} give {@code config/shop/}. It reads
-   * only one key under each returned prefix.
+   * Returns the key prefixes that extend a prefix up to the next slash. For example, {@code
+   * config/} and the key {@code config/shop/db/host} give {@code config/shop/}. It reads only one
+   * key under each returned prefix.
    */
   public static List<String> folders(StoreView view, String prefix) {
     List<String> folders = new ArrayList<>();

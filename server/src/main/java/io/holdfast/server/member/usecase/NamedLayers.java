@@ -134,9 +134,9 @@ public record NamedLayers(StoreView store) {
   }
 
   /**
-   * Whether some shared layer under a key prefix, such as {@code config/kafka/} under
-   * {@code config/}, is shared with an application. That means that the application's roles may
-   * read the layer; see {@link #readers}.
+   * Whether some shared layer under a key prefix, such as {@code config/kafka/} under {@code
+   * config/}, is shared with an application. That means that the application's roles may read the
+   * layer; see {@link #readers}.
    */
   public boolean isAnyShared(String prefix) {
     return KeySearch.hasKey(store, READERS + encoded(prefix));

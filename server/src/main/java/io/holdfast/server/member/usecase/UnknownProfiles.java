@@ -88,8 +88,8 @@ public record UnknownProfiles(ApplicationDirectory directory) {
   }
 
   /**
-   * Returns warnings about unknown profiles in the keys that some transactions put; see
-   * {@link #ofWrite}.
+   * Returns warnings about unknown profiles in the keys that some transactions put; see {@link
+   * #ofWrite}.
    *
    * @param steps one map from keys to new values for each transaction; an empty value is a delete,
    *     and is ignored

@@ -89,9 +89,9 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Checks whether a draft still makes the property changes whose digests are stored under
-   * {@code key}. A draft from an earlier Holdfast release has no such key. It is then compared with
-   * the changes that it would have made at the revision at which it was created.
+   * Checks whether a draft still makes the property changes whose digests are stored under {@code
+   * key}. A draft from an earlier Holdfast release has no such key. It is then compared with the
+   * changes that it would have made at the revision at which it was created.
    *
    * @param interference a pending write and other rollouts to take into account
    */

@@ -175,9 +175,8 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
   /**
    * Returns the purpose of a rollout's restarts in its current state. A rollout in progress
    * restarts instances to advance its stages. After a rollback, or after completing without stages,
-   * it restarts them so that they load the stored values. In the latter case, a non-empty
-   * {@code reason} in the rollout means that the restarts were stopped, and the result is
-   * {@code NONE}.
+   * it restarts them so that they load the stored values. In the latter case, a non-empty {@code
+   * reason} in the rollout means that the restarts were stopped, and the result is {@code NONE}.
    */
   static Restarts.Purpose purposeOf(Rollout rollout) {
     return switch (rollout.state()) {

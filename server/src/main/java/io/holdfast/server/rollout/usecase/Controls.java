@@ -127,9 +127,9 @@ record Controls(StepRunner steps) {
   }
 
   /**
-   * Decides whether a draft may start as far as approval is concerned. In the result,
-   * {@code same()} is true if the draft needs no approval or has a valid one, and {@code layers()}
-   * holds the key ranges that were read to decide that.
+   * Decides whether a draft may start as far as approval is concerned. In the result, {@code
+   * same()} is true if the draft needs no approval or has a valid one, and {@code layers()} holds
+   * the key ranges that were read to decide that.
    *
    * <p>Throws ROLLOUT_STATE if running the draft together with a rollout in progress would make
    * either of them change other property values than its approver saw.

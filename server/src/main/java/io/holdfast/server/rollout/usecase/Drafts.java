@@ -118,8 +118,8 @@ record Drafts(StepRunner steps) {
   }
 
   /**
-   * Adds to the transaction the deletion of old, ended rollouts, so that storing the rollout
-   * {@code added} stays within the retention limits.
+   * Adds to the transaction the deletion of old, ended rollouts, so that storing the rollout {@code
+   * added} stays within the retention limits.
    *
    * @param rewritten the names of records that the transaction already writes, which are left alone
    */

@@ -165,9 +165,9 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   }
 
   /**
-   * Lists the rollouts of a target prefix such as {@code config/shop/}, or all rollouts if
-   * {@code target} is empty. The list's size is limited. So rollouts are grouped by the layers that
-   * they change and picked round-robin, and many drafts for {@code dev} cannot crowd out those for
+   * Lists the rollouts of a target prefix such as {@code config/shop/}, or all rollouts if {@code
+   * target} is empty. The list's size is limited. So rollouts are grouped by the layers that they
+   * change and picked round-robin, and many drafts for {@code dev} cannot crowd out those for
    * {@code prod}.
    *
    * @param review whether to also find out which need approval, and which the caller may approve

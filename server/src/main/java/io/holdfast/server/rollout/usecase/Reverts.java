@@ -19,9 +19,9 @@ final class Reverts {
   }
 
   /**
-   * Returns the fallback name for the draft that reverts a rollout, for when the usual
-   * {@code revert-NAME} is already in use or too long. It is the usual name, truncated if
-   * necessary, followed by a hash of it.
+   * Returns the fallback name for the draft that reverts a rollout, for when the usual {@code
+   * revert-NAME} is already in use or too long. It is the usual name, truncated if necessary,
+   * followed by a hash of it.
    */
   static String otherNameFor(Rollout done) {
     String name = nameFor(done);

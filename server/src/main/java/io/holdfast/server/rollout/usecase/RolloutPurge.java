@@ -194,8 +194,8 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
 
     /**
      * Reads the full record of the summarized rollout if it changes keys of the application being
-     * purged, and otherwise returns empty. A draft whose target is a parent prefix such as
-     * {@code config/} can change them too.
+     * purged, and otherwise returns empty. A draft whose target is a parent prefix such as {@code
+     * config/} can change them too.
      */
     private Optional<Stored> find(Summary one) {
       boolean concerned =

@@ -62,8 +62,8 @@ public final class StartUseCases {
 
   /**
    * Records that an instance begins to start, and returns whether it should use the current values,
-   * wait and ask again, or fall back to the values of the last successful start.
-   * {@link StartRecord#begin} makes the decision.
+   * wait and ask again, or fall back to the values of the last successful start. {@link
+   * StartRecord#begin} makes the decision.
    *
    * @param round the number from the response that told this instance to wait; 0 on its first call
    * @param waited whether the instance has finished that wait

@@ -26,9 +26,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads and updates what is stored about the starts of one application version: its
- * {@link StartRecord}, and the configuration values of its last successful start (the "last good
- * values"). Updates are collected in a transaction. Each object is used once.
+ * Reads and updates what is stored about the starts of one application version: its {@link
+ * StartRecord}, and the configuration values of its last successful start (the "last good values").
+ * Updates are collected in a transaction. Each object is used once.
  */
 final class StoredStarts {
   private static final SparseLog UNREADABLE =

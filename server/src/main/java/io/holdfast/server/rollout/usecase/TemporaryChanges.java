@@ -170,8 +170,8 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns the application that a draft's target prefix belongs to. For example, both
-   * {@code config/shop,prod/} and {@code config/shop/mail/} belong to {@code config/shop/}.
+   * Returns the application that a draft's target prefix belongs to. For example, both {@code
+   * config/shop,prod/} and {@code config/shop/mail/} belong to {@code config/shop/}.
    */
   static ApplicationKeys ownerOf(String target) {
     return Layer.of(target)

@@ -52,8 +52,8 @@ public record FeatureFlag(
 
   /**
    * Returns the feature flags that an application's properties define, sorted by name. Flags come
-   * from the definitions in the property {@code flagd}, and from properties such as
-   * {@code features.dark-mode}. If both define the same flag, the one in {@code flagd} is listed.
+   * from the definitions in the property {@code flagd}, and from properties such as {@code
+   * features.dark-mode}. If both define the same flag, the one in {@code flagd} is listed.
    */
   static List<FeatureFlag> of(List<EffectiveProperty> sources) {
     List<FeatureFlag> flags = new ArrayList<>();

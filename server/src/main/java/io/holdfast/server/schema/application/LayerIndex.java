@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * An index from a property name to the keys of one layer that set it or refer to it with
- * {@code ${...}}. Thread-safe.
+ * An index from a property name to the keys of one layer that set it or refer to it with {@code
+ * ${...}}. Thread-safe.
  *
  * <p>It holds no values. It also omits the keys that can be derived from the property's name, such
  * as {@code db.url} or {@code db/url} for the property {@code db.url}. Entries are never removed,
@@ -33,8 +33,8 @@ public final class LayerIndex {
 
   /**
    * Maps a property name, without list indexes, to the keys that set it but cannot be derived from
-   * that name. For the property {@code db.url}, these are keys other than {@code db.url} and
-   * {@code db/url}.
+   * that name. For the property {@code db.url}, these are keys other than {@code db.url} and {@code
+   * db/url}.
    */
   private final SetMultimap<String, Octets> unusual = multimap();
 

@@ -86,8 +86,8 @@ final class NamePatterns<T> {
   /**
    * Walks the tree of patterns along a property name's {@code segments}, from index {@code depth},
    * and adds the patterns that may match to {@code candidates}. Patterns with fewer segments than
-   * the name are included, because a final wildcard matches several: {@code a.*} matches
-   * {@code a.b.c}.
+   * the name are included, because a final wildcard matches several: {@code a.*} matches {@code
+   * a.b.c}.
    */
   private void collect(Node node, List<String> segments, int depth, List<Added<T>> candidates) {
     if (node == null) {

@@ -46,8 +46,8 @@ final class SmallRyeDeclarations extends Declarations {
   private final NamePatterns<List<PropertySchema>> groups = new NamePatterns<>();
 
   /**
-   * The prefixes of the application's config mappings, each with a final dot, such as
-   * {@code mail.}. A prefix below another one, such as {@code mail.smtp.}, is left out.
+   * The prefixes of the application's config mappings, each with a final dot, such as {@code
+   * mail.}. A prefix below another one, such as {@code mail.smtp.}, is left out.
    */
   private final NavigableSet<String> mappings = new TreeSet<>();
 

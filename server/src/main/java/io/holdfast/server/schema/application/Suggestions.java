@@ -118,8 +118,8 @@ final class Suggestions {
 
   /**
    * Replaces the wildcards of a declared name with the map keys and list indexes from the segments
-   * in {@code given}. For example, {@code db.*.url} with {@code [db, main, ulr]} gives
-   * {@code db.main.url}.
+   * in {@code given}. For example, {@code db.*.url} with {@code [db, main, ulr]} gives {@code
+   * db.main.url}.
    */
   private static String filledIn(String pattern, List<String> given) {
     List<String> segments = new ArrayList<>(PropertyName.segments(pattern));

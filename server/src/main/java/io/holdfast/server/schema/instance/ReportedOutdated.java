@@ -87,8 +87,8 @@ public record ReportedOutdated(MemberContext member) implements OutdatedInstance
   }
 
   /**
-   * Removes the trailing slash from an application's segment of a key: {@code shop/} gives
-   * {@code shop}. An empty string stands for all applications, and gives an empty result.
+   * Removes the trailing slash from an application's segment of a key: {@code shop/} gives {@code
+   * shop}. An empty string stands for all applications, and gives an empty result.
    */
   private static Optional<String> applicationOf(String folder) {
     return Optional.of(folder)

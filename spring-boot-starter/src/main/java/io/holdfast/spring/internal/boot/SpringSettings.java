@@ -146,8 +146,8 @@ public final class SpringSettings {
 
   /**
    * Describes for a message where the settings were looked for: the environment, and the
-   * configuration files that Boot has loaded. Which files those are depends on
-   * {@code spring.config.name} and related properties.
+   * configuration files that Boot has loaded. Which files those are depends on {@code
+   * spring.config.name} and related properties.
    */
   private String searched() {
     List<String> files =

@@ -307,8 +307,8 @@ final class Binders {
   /**
    * Returns the setter of a JavaBean property, or its getter if there is no setter or several.
    *
-   * @param letters the property's name reduced to lowercase letters and digits, such as
-   *     {@code maxsize}
+   * @param letters the property's name reduced to lowercase letters and digits, such as {@code
+   *     maxsize}
    */
   static Optional<Method> accessor(Class<?> type, String letters) {
     List<Method> methods =

@@ -83,8 +83,8 @@ public final class Provenance {
   }
 
   /**
-   * Sets the names of the properties whose stored values may contain SpEL, from the setting
-   * {@code holdfast.config.allow-expressions}. The entry {@code true} allows it for all properties.
+   * Sets the names of the properties whose stored values may contain SpEL, from the setting {@code
+   * holdfast.config.allow-expressions}. The entry {@code true} allows it for all properties.
    */
   public void allow(List<String> names) {
     allowed =
@@ -131,8 +131,8 @@ public final class Provenance {
 
   /**
    * Records that some bean factory resolves placeholders without calling {@link #resolving} first.
-   * For its texts, this class then sees only the result, and not the original with its
-   * {@code ${...}} placeholders.
+   * For its texts, this class then sees only the result, and not the original with its {@code
+   * ${...}} placeholders.
    */
   void expectUnknownTemplates() {
     knowsAllTemplates = false;

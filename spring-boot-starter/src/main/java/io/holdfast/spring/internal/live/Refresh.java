@@ -35,8 +35,8 @@ public final class Refresh {
     default void validate(Object properties) {}
 
     /**
-     * Returns whether this participant depends on the property with this normalized name. If
-     * {@link #refresh} fails, the changed properties that it depends on are rejected.
+     * Returns whether this participant depends on the property with this normalized name. If {@link
+     * #refresh} fails, the changed properties that it depends on are rejected.
      */
     default boolean uses(String name) {
       return true;

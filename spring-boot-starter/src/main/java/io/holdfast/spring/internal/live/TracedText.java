@@ -208,8 +208,8 @@ final class TracedText {
   }
 
   /**
-   * Marks each occurrence of {@code part} in the text as coming from the stored value
-   * {@code origin}.
+   * Marks each occurrence of {@code part} in the text as coming from the stored value {@code
+   * origin}.
    */
   void assume(Origin origin, String part) {
     boolean isWord = WORD.matcher(part).matches();

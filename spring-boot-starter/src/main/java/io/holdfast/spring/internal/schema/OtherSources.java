@@ -110,9 +110,8 @@ final class OtherSources {
 
   /**
    * Returns a property's name and the name of the list that it may be an element of, each reduced
-   * to lowercase letters and digits. For example, {@code hosts[0]} gives {@code hosts0} and
-   * {@code hosts}, as does the environment variable {@code HOSTS_0}. The result may have
-   * duplicates.
+   * to lowercase letters and digits. For example, {@code hosts[0]} gives {@code hosts0} and {@code
+   * hosts}, as does the environment variable {@code HOSTS_0}. The result may have duplicates.
    */
   private static List<String> rootsOf(String name) {
     return Stream.of(name, Dialect.SPRING.root(name), name.replaceFirst("_0(_.*)?$", ""))
