@@ -199,8 +199,10 @@ class ApplicationFilesTest {
     Keys keys = new Keys().put("config/shop/log/org.acme", "INFO");
     keys.importing("a.yaml", "log: {org.acme: DEBUG}");
     assertEquals(Map.of("log.org.acme", "DEBUG", "log.\"org.acme\"", "DEBUG"), keys.seen());
+    assertTrue(keys.notes().contains("they get the same values"), keys.notes());
     keys.importing(new ImportOptions("a.yaml").withReplace(true, false), "log: {org.acme: WARN}");
     assertEquals(Map.of("log.\"org.acme\"", "WARN"), keys.seen());
+    assertFalse(keys.notes().contains("they get the same values"), keys.notes());
   }
 
   @Test

@@ -69,8 +69,8 @@ final class FolderKeys {
     wanted.forEach((key, value) -> keys.put(key, typed(key, value)));
     listRemainders =
         file.hasWholeLists() ? KeyUpdate.listRemainders(present, keys, dialect) : Set.of();
-    if (file.kind() == Kind.PROPERTIES) {
-      wanted.forEach((key, value) -> updateUnquotedKey(key, value, replace));
+    if (file.kind() == Kind.PROPERTIES && !replace) {
+      wanted.forEach(this::updateUnquotedKey);
     }
   }
 
@@ -175,18 +175,13 @@ final class FolderKeys {
    * If an imported key has quotes, such as {@code "a.b"}, and the store has the unquoted key {@code
    * a.b}, gives that key the new value too and adds a warning. Earlier releases dropped the quotes
    * on import, so applications may still read the unquoted key.
-   *
-   * @param replace whether the import deletes the stored keys that the file lacks; the unquoted key
-   *     is then not updated
    */
-  private void updateUnquotedKey(Octets key, StoredValue value, boolean replace) {
+  private void updateUnquotedKey(Octets key, StoredValue value) {
     Octets unquoted = Octets.utf8(key.toString().replace("\"", "").replace("\\/", "/"));
     if (present.containsKey(unquoted)
         && !keys.containsKey(unquoted)
         && !listRemainders.contains(unquoted)) {
-      if (!replace) {
-        keys.put(unquoted, typed(unquoted, value));
-      }
+      keys.put(unquoted, typed(unquoted, value));
       warnings.add(
           "the folder also has keys of this file without their quotes or \\/; they get the same"
               + " values",
