@@ -44,6 +44,8 @@ public final class RolloutCommand extends Group {
   private static final String NAME =
       "The name of the draft or rollout; if several have it, NAME@APPLICATION[,PROFILE].";
   private static final String UNKNOWN_LAYER = "config/APPLICATION,PROFILE/";
+  private static final String APPROVER_ROLE =
+      " (an approver also needs the approval rule's role, such as APPLICATION-approvers)";
   private static final String WAIT =
       "Print progress until it ends. The exit code is 7 if it is rolled back.";
 
@@ -200,6 +202,10 @@ public final class RolloutCommand extends Group {
     Rollout rollout = first;
     while (RolloutFindings.isUnfinished(rollout)) {
       rollout = poller.next();
+    }
+    // The keys are written after the last stage, and the instances report that a moment later.
+    if (first.state().isActive() && rollout.findings().unconfirmed() > 0) {
+      rollout = withReports(store, all, rollout);
     }
     return result(store, first, rollout);
   }
@@ -416,11 +422,15 @@ public final class RolloutCommand extends Group {
             undo = noRestart ? all.revertWithoutRestarts(name, force) : all.revert(name, force);
           }
           if (undo.state() == Rollout.State.DRAFT) {
+            String draft = reference(all, undo);
             throw new CommandFailure(
                 ExitCodes.REFUSED,
                 "nothing is reverted yet: the draft " + undo.name() + " needs approval",
-                "Have someone else run holdfast draft approve, then run holdfast rollout start;"
-                    + " or use --emergency.");
+                "Have someone else run holdfast draft approve "
+                    + draft
+                    + ", then run holdfast rollout start "
+                    + draft
+                    + "; or use --emergency.");
           }
           if (restartsWithoutStages(undo)) {
             return published(store, all, undo, wait);
@@ -541,8 +551,9 @@ public final class RolloutCommand extends Group {
       String name,
       ToIntFunction<Connection> work) {
     String grant = verb.equals("read") ? "--prefix read " : "--prefix readwrite ";
+    String role = verb.equals("approve") || verb.equals("reject") ? APPROVER_ROLE : "";
     return access.use(
-        new Action(verb, name, grant + UNKNOWN_LAYER),
+        new Action(verb, name, grant + UNKNOWN_LAYER + role),
         override,
         connection -> {
           try {
@@ -552,7 +563,7 @@ public final class RolloutCommand extends Group {
               throw failure;
             }
             String layers = String.join(", and the same on ", layersOf(connection, name));
-            throw access.explain(new Action(verb, name, grant + layers), failure);
+            throw access.explain(new Action(verb, name, grant + layers + role), failure);
           }
         });
   }

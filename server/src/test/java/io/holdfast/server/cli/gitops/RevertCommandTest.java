@@ -1,5 +1,9 @@
 package io.holdfast.server.cli.gitops;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.server.cli.admin.ConfigCommand;
 import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
@@ -7,6 +11,8 @@ import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.rollout.Reports;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -52,6 +58,47 @@ class RevertCommandTest extends GitOpsFixture {
     List.of("a", "b")
         .forEach(id -> reports.offerExit(id, revision, "'restartRequired':['cranes'],"));
     start.get().exits(0).says("completed, but 2 instances wait for a restart");
+  }
+
+  @Test
+  void aStartInStagesWaitsForTheReportsAfterItsLastStage() throws Exception {
+    Reports reports = publish("quay");
+    run(new DraftCommand(), "create", "berths", "--application=quay", "--set=berths=2", ROOT)
+        .exits(0);
+    CompletableFuture<Result> start =
+        CompletableFuture.supplyAsync(
+            () ->
+                run(
+                    new RolloutCommand(),
+                    "start",
+                    "berths",
+                    "--stages=100%",
+                    "--bake=1s",
+                    "--wait",
+                    ROOT));
+    reports.await("berths", true, one -> one.state() == Rollout.State.COMPLETED);
+    assertThrows(TimeoutException.class, () -> start.get(1, TimeUnit.SECONDS));
+    long revision = store.put("other", "").revision();
+    List.of("a", "b").forEach(id -> reports.offerExit(id, revision, ""));
+    start.get().exits(0).says("berths: completed").omits("have not reported");
+  }
+
+  @Test
+  void aRevertThatNeedsApprovalNamesItsDraftInTheCommands() {
+    publish("dock");
+    admin("approval require config/dock/").exits(0);
+    run(new RolloutCommand(), "revert", "dock", ROOT)
+        .exits(5)
+        .says("holdfast draft approve revert-dock@", "holdfast rollout start revert-dock@");
+  }
+
+  @Test
+  void aRefusedApprovalNamesTheRoleOfApprovers() {
+    admin("draft create sails --application=loft --set=sails=2").exits(0);
+    Administration.of(store).users().add("stranger", "secret".toCharArray());
+    run(new DraftCommand(), "approve", "sails", "--user=stranger:secret")
+        .exits(5)
+        .says("APPLICATION-approvers");
   }
 
   @Test
