@@ -22,18 +22,21 @@ import java.util.stream.Stream;
  * to them. This record builds the names of the keys for that:
  *
  * <pre>
- * holdfast/rollouts/data/starts/records/SCOPE VERSION
- * holdfast/rollouts/data/starts/values/SCOPE VERSION.PART
- * holdfast/rollouts/data/starts/fallbacks/SCOPE
+ * holdfast/rollouts/data/starts/records/{scope}{uses}{version}
+ * holdfast/rollouts/data/starts/values/{scope}{uses}{version}.{part}
+ * holdfast/rollouts/data/starts/fallbacks/{scope}
  * </pre>
  *
- * <p>SCOPE has four fields: the namespace joined with the prefix, the application, the profiles,
- * and the namespace alone. Each ends with an at sign, and is URL-encoded so that the key is not
- * mistaken for a configuration key.
+ * <p>The scope has four fields: the full key prefix of all applications (namespace and prefix), the
+ * application, the profiles, and the namespace again, so that it can be split from the prefix. Each
+ * ends with an at sign, and is URL-encoded so that the key is not mistaken for a configuration key.
+ * The version is a hash of the application's version. The values can take several keys, one for
+ * each part.
  *
+ * @param namespace the prefix that the instances' driver puts before all keys; may be empty
  * @param profiles the active profiles, the one with the highest precedence first
- * @param uses the named shared layers that the instances read. They precede VERSION in the key, so
- *     that the purge of a shared layer finds the saved copies of its values
+ * @param uses the named shared layers that the instances read. They are in the key, so that the
+ *     purge of a shared layer finds the saved copies of its values
  */
 public record StartScope(
     String namespace, String prefix, String application, List<String> profiles, List<String> uses) {

@@ -80,7 +80,11 @@ public final class InstallLibrariesCommand implements Callable<Integer> {
       Output.print(report(libraries, repository, changed, isDefault));
       return 0;
     } catch (IOException failure) {
-      String file = failure instanceof FileSystemException about ? about.getFile() + ": " : "";
+      String file =
+          failure instanceof FileSystemException about
+                  && !repository.toString().equals(about.getFile())
+              ? about.getFile() + ": "
+              : "";
       String reason =
           failure instanceof FileAlreadyExistsException ? "not a directory" : Reasons.of(failure);
       throw new CommandFailure(

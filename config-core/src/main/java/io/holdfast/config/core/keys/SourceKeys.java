@@ -13,12 +13,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The keys that the properties of a snapshot come from. Immutable.
+ * The store keys from which an application's current properties are computed. Immutable.
  *
- * @param clusterId the cluster that was listed last; 0 if it is unknown
+ * @param clusterId the ID of the cluster from which all keys were last read; 0 if it is unknown
  * @param retained describes the layers in which the application still uses keys that the store has
  *     lost. It has two kinds of entry: the prefix of each such layer, which ends with a slash, and
- *     the names of the keys that the store does have in those layers.
+ *     the names of the keys that the store does have in those layers. Every other key in such a
+ *     layer is one that the store has lost.
  * @param accidents how often a restore or mass deletion has lost values since this instance started
  */
 public record SourceKeys(
