@@ -122,12 +122,13 @@ stamped_release() {
   version=$(sed -n 's:^  <version>\(.*\)</version>.*:\1:p' "$root/pom.xml" | head -n 1)
   mkdir copy
   (cd "$root" && find . -name target -prune -o -name .git -prune -o -name node_modules -prune -o -type f -print0 |
-    xargs -0 grep -lZF -e "$version" -e io.holdfast:holdfast- -e 'repository: holdfast' | tar --null -T - -cf -) | tar -xf - -C copy
+    xargs -0 grep -lZF -e "$version" -e io.holdfast:holdfast- -e 'repository: holdfast' -e 'newTag: latest' | tar --null -T - -cf -) | tar -xf - -C copy
   cp "$root/CHANGELOG.md" copy
   "$root/packaging/stamp" copy 1.2.3 org.example https://example.org/a https://example.org/a.git 'A & "B" <a@example.org>' example.org/image
   [ -z "$(grep -rF -e "$version" -e io.holdfast:holdfast- -e '<groupId>io.holdfast<' copy --exclude-dir=test --exclude-dir=integration-tests \
     --exclude-dir=benchmarks --exclude=stamp | tee /dev/stderr)" ]
   grep -qx '  repository: example.org/image' copy/k8s/chart/values.yaml
+  grep -qx '    newTag: 1.2.3' copy/k8s/base/kustomization.yaml
   grep -qx '## 1.2.3' copy/CHANGELOG.md
   python3 - <<'PYTHON'
 import xml.etree.ElementTree as xml
