@@ -66,6 +66,38 @@ class UndoRestartsTest {
   }
 
   @Test
+  void aRepeatedRevertKeepsItsDraftAndPublishesItOnceItIsApproved() {
+    rollOutWithRestarts();
+    teams.protect(LAYER);
+    Rollout draft = ann.revert("more", false);
+    Rollout repeated = ann.revert("more", false);
+    assertEquals(Rollout.State.DRAFT, repeated.state());
+    assertEquals(draft.draft().id(), repeated.draft().id());
+
+    teams.add("bob", LAYER).approve(draft.name(), draft.draft().id());
+    assertEquals(Rollout.State.COMPLETED, ann.revert("more", false).state());
+    assertEquals(List.of("a", "b"), replaceAll(draft.name()));
+  }
+
+  @Test
+  void anApprovalDoesNotCoverARevertWithOtherOptionsOrValues() {
+    rollOutWithRestarts();
+    Rollouts bob = teams.add("bob", LAYER);
+    teams.protect(LAYER);
+    Rollout draft = ann.revert("more", false);
+    bob.approve(draft.name(), draft.draft().id());
+    Rollout other = ann.revertWithoutRestarts("more", false);
+    assertEquals(Rollout.State.DRAFT, other.state());
+
+    bob.approve(other.name(), other.draft().id());
+    ann.create(Teams.draft("edit", KEY, "77"));
+    bob.approve("edit", "");
+    ann.start("edit", AT_ONCE);
+    assertEquals(Rollout.State.DRAFT, ann.revertWithoutRestarts("more", true).state());
+    assertEquals("77", root.get(KEY).orElseThrow().value().asUtf8());
+  }
+
+  @Test
   void aRevertWithoutRestartsNamesTheInstancesAndARequestRestartsThem() {
     rollOutWithRestarts();
     assertFalse(ann.revertWithoutRestarts("more", false).findings().restarting());

@@ -41,6 +41,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class RolloutCommand extends Group {
   private static final Duration REPORTS_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration SILENT_WAIT = Duration.ofSeconds(3);
   private static final String NAME =
       "The name of the draft or rollout; if several have it, NAME@APPLICATION[,PROFILE].";
   private static final String UNKNOWN_LAYER = "config/APPLICATION,PROFILE/";
@@ -451,8 +452,14 @@ public final class RolloutCommand extends Group {
     RolloutPoller poller = new RolloutPoller(store, all, done);
     long startNanos = poller.nanoTime();
     Rollout rollout = poller.next();
+    boolean announced = false;
     while (rollout.findings().unconfirmed() > 0
         && poller.nanoTime() - startNanos < REPORTS_TIMEOUT.toNanos()) {
+      if (!announced && poller.nanoTime() - startNanos > SILENT_WAIT.toNanos()) {
+        announced = true;
+        store.complain(
+            done.name() + ": the values are stored; waiting for the instances to report them");
+      }
       rollout = poller.next();
     }
     return rollout;

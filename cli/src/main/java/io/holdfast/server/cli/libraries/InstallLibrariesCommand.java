@@ -80,19 +80,14 @@ public final class InstallLibrariesCommand implements Callable<Integer> {
       Output.print(report(libraries, repository, changed, isDefault));
       return 0;
     } catch (IOException failure) {
-      String file =
-          failure instanceof FileSystemException about
-                  && !repository.toString().equals(about.getFile())
-              ? about.getFile() + ": "
-              : "";
+      String file = failure instanceof FileSystemException about ? about.getFile() + ": " : "";
       String reason =
           failure instanceof FileAlreadyExistsException ? "not a directory" : Reasons.of(failure);
+      String cause = reason.startsWith(file) ? reason : file + reason;
+      String place = repository + ": ";
       throw new CommandFailure(
           ExitCodes.FAILED,
-          "cannot install the libraries in "
-              + repository
-              + ": "
-              + (reason.startsWith(file) ? reason : file + reason),
+          "cannot install the libraries in " + (cause.startsWith(place) ? cause : place + cause),
           "Check that the installation is complete and that the repository is a writable directory,"
               + " or choose another with --local-repository.");
     }

@@ -27,6 +27,7 @@ import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.RevertRestarts;
 import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
+import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Preview.Finding;
 import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Refusals;
@@ -87,6 +88,18 @@ record Drafts(StepRunner steps) {
     new TemporaryChanges(steps, reader).admit(plain, changes);
     Optional<Stored> replaced = namesake(reader, permissions, plain, revert.isPresent());
     replaced.ifPresent(old -> checkReplaceable(reader, permissions, request, old.rollout()));
+    Approval approval = steps.approval(reader, changes);
+    Optional<Rollout> waiting =
+        replaced
+            .map(Stored::rollout)
+            .filter(old -> revert.isPresent() && !who.has(Exemption.EMERGENCY))
+            .filter(old -> old.draft().message().equals(request.message()))
+            .filter(old -> Reverts.canReuse(reader, old, approval, revert.orElseThrow()));
+    if (waiting.isPresent()) {
+      boolean needsApproval = approval.lacksApprover(permissions.auth(), waiting.get());
+      return steps.nothing(
+          reader, new Status(permissions.shown(waiting.get()), needsApproval, false));
+    }
     Transaction transaction = new Transaction(reader).storeParts(draft.id(), parts);
     if (!request.note().isEmpty()) {
       transaction.put(Command.Put.of(RolloutKeys.note(draft.id()), Key.of(request.note()).bytes()));
@@ -97,7 +110,6 @@ record Drafts(StepRunner steps) {
     replaced.ifPresent(old -> rewritten.add(old.rollout().name()));
     replaced.ifPresent(old -> new Restarting(steps, reader).detach(old.rollout(), transaction));
     expire(reader, permissions, rollout, rewritten, transaction);
-    Approval approval = steps.approval(reader, changes);
     if (!approval.rules().isEmpty()) {
       recordEffect(RolloutKeys.createdEffect(draft.id()), rollout, approval, transaction);
       if (revert.isPresent() && steps.gate().wouldSkip(who, approval)) {

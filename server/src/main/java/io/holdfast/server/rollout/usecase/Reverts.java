@@ -4,6 +4,7 @@ import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
 import io.holdfast.server.rollout.Texts;
+import io.holdfast.server.rollout.machine.Run;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -51,6 +52,25 @@ final class Reverts {
         .filter(one -> one.draft().message().equals(messageFor(done)))
         .findFirst()
         .filter(any -> hasNoValueOf(reader, done));
+  }
+
+  /**
+   * Returns whether a repeated request to revert a rollout can keep the draft of the earlier
+   * request, and with it the draft's ID and approval. The draft must need approval, and do exactly
+   * what a new one would.
+   *
+   * @param approval the changes that a new draft would have, and the approval rules that cover them
+   * @param options the restart options that a new draft would have
+   */
+  static boolean canReuse(
+      RolloutReader reader, Rollout earlier, Approval approval, Run.Options options) {
+    return !approval.rules().isEmpty()
+        && earlier.state() == Rollout.State.DRAFT
+        && !earlier.draft().isRejected()
+        && !earlier.draft().deadline().exists()
+        && earlier.run().options().equals(options)
+        && reader.changes(earlier.draft()).equals(approval.changes())
+        && !approval.isOutdated(earlier);
   }
 
   private static boolean hasNoValueOf(RolloutReader reader, Rollout done) {
