@@ -100,6 +100,9 @@ record Drafts(StepRunner steps) {
       return steps.nothing(
           reader, new Status(permissions.shown(waiting.get()), needsApproval, false));
     }
+    if (revert.isPresent()) {
+      replaced.flatMap(old -> Reverts.noteOnReplacing(old.rollout())).ifPresent(who.notes());
+    }
     Transaction transaction = new Transaction(reader).storeParts(draft.id(), parts);
     if (!request.note().isEmpty()) {
       transaction.put(Command.Put.of(RolloutKeys.note(draft.id()), Key.of(request.note()).bytes()));

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.server.rollout.Draft;
 import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.RolloutReader.Stored;
@@ -71,6 +72,31 @@ final class Reverts {
         && earlier.run().options().equals(options)
         && reader.changes(earlier.draft()).equals(approval.changes())
         && !approval.isOutdated(earlier);
+  }
+
+  /**
+   * Returns the warning that a new revert draft discards the rejection or approval of the earlier
+   * one. Returns empty if nobody has reviewed the earlier draft, or if it was published.
+   */
+  static Optional<String> noteOnReplacing(Rollout earlier) {
+    Draft draft = earlier.draft();
+    if (earlier.state() != Rollout.State.DRAFT) {
+      return Optional.empty();
+    }
+    if (draft.isRejected()) {
+      return Optional.of(
+          "accepted, but it replaces the draft that "
+              + Texts.shortened(draft.rejection().user())
+              + " rejected: "
+              + Texts.shortened(draft.rejection().message()));
+    }
+    return Optional.of(draft.approver())
+        .filter(approver -> !approver.isEmpty())
+        .map(
+            approver ->
+                "accepted, but it replaces the earlier draft, so the approval by "
+                    + Texts.shortened(approver)
+                    + " has ended");
   }
 
   private static boolean hasNoValueOf(RolloutReader reader, Rollout done) {

@@ -93,6 +93,25 @@ class RevertCommandTest extends GitOpsFixture {
   }
 
   @Test
+  void aRevertSaysWhenItReplacesARejectedOrApprovedDraft() {
+    publish("slip");
+    admin("approval require config/slip/").exits(0);
+    Administration.of(store).users().add("second", "secret".toCharArray());
+    admin("user grant-role second root").exits(0);
+    String second = "--user=second:secret";
+    run(new RolloutCommand(), "revert", "slip", ROOT).exits(5);
+    run(new DraftCommand(), "reject", "revert-slip", "-m", "not today", second).exits(0);
+    withNotes(() -> run(new RolloutCommand(), "revert", "slip", ROOT))
+        .exits(5)
+        .says("replaces the draft that second rejected: not today");
+
+    run(new DraftCommand(), "approve", "revert-slip", second).exits(0);
+    withNotes(() -> run(new RolloutCommand(), "revert", "slip", "--restart", ROOT))
+        .exits(5)
+        .says("the approval by second has ended");
+  }
+
+  @Test
   void aRefusedApprovalNamesTheRoleOfApprovers() {
     admin("draft create sails --application=loft --set=sails=2").exits(0);
     Administration.of(store).users().add("stranger", "secret".toCharArray());
