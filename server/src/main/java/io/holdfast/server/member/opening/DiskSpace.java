@@ -21,7 +21,7 @@ public final class DiskSpace {
   private final SpacePlan walPlan;
   private final SpacePlan storePlan;
   private final LowDisk low = new LowDisk();
-  private volatile Look last = new Look(Path.of(""), Long.MAX_VALUE, 0);
+  private volatile Look last;
 
   private record Look(Path directory, long usableBytes, long watermarkBytes) {
     /** Negative when something is wrong. */
@@ -39,6 +39,8 @@ public final class DiskSpace {
     this.walPlan = SpacePlan.of(machine.totalBytes(walDirectory));
     this.storePlan = SpacePlan.of(machine.totalBytes(storeDirectory));
     this.disk = new ReservedDisk(machine, reserve, storePlan.reserveBytes());
+    // A backup can start before the first check of the free space, and must respect the watermark.
+    this.last = new Look(storeDirectory, Long.MAX_VALUE, storePlan.watermarkBytes());
   }
 
   /** The disk as log and store are to use it. */
