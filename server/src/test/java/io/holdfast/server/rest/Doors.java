@@ -147,8 +147,10 @@ final class Doors {
     if (answer.contains("etcdserver: user name is empty")) {
       return SIGN_IN;
     }
-    if (List.of("revision of auth store is old", "invalid auth token").stream()
-        .anyMatch(answer::contains)) {
+    // A successful read of the audit log can quote these errors from other calls.
+    if (!answer.startsWith("{\"header\"")
+        && List.of("revision of auth store is old", "invalid auth token").stream()
+            .anyMatch(answer::contains)) {
       throw new AssertionError(answer);
     }
     return answer.contains("etcdserver: permission denied")
