@@ -100,7 +100,7 @@ public final class CallMemory extends ServerStreamTracer {
   }
 
   private boolean admit(long bytes) {
-    // Part of the memory budget is set aside for arriving requests (tryAddRequest). This request
+    // Part of the memory budget is reserved for arriving requests (tryAddRequest). This request
     // may use that part only if it is small, or if the other requests on its connection hold little
     // memory. Otherwise one connection with many large requests could use it all up.
     boolean first =

@@ -25,7 +25,7 @@ final class SpaceReserve {
   }
 
   /**
-   * Returns whether a write fits into the storage space that is set aside for when the store is
+   * Returns whether a write fits into the storage space that is reserved for when the store is
    * full. If so, deducts the write's size from that space.
    */
   synchronized boolean take(WriteRequest write) {
