@@ -40,8 +40,6 @@ import picocli.CommandLine.Parameters;
       "  holdfast rollout status bigger-pool"
     })
 public final class RolloutCommand extends Group {
-  private static final Duration REPORTS_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration SILENT_WAIT = Duration.ofSeconds(3);
   private static final String NAME =
       "The name of the draft or rollout; if several have it, NAME@APPLICATION[,PROFILE].";
   private static final String UNKNOWN_LAYER = "config/APPLICATION,PROFILE/";
@@ -128,9 +126,9 @@ public final class RolloutCommand extends Group {
   static int published(StoreOptions store, Rollouts all, Rollout done, boolean wait) {
     if (!restartsWithoutStages(done)) {
       RestartAdvice.afterRollout(all, done).ifPresent(store::complain);
-      Rollout reported = wait ? withReports(store, all, done) : done;
+      Rollout reported = wait ? ReportPoller.await(store, all, done) : done;
       show(store, reported);
-      unconfirmed(reported).ifPresent(text -> store.complain("warning: " + text));
+      ReportPoller.unconfirmed(reported).ifPresent(text -> store.complain("warning: " + text));
       return 0;
     }
     Rollout current = all.get(withId(done)).orElse(done);
@@ -206,7 +204,7 @@ public final class RolloutCommand extends Group {
     }
     // The keys are written after the last stage, and the instances report that a moment later.
     if (first.state().isActive() && rollout.findings().unconfirmed() > 0) {
-      rollout = withReports(store, all, rollout);
+      rollout = ReportPoller.await(store, all, rollout);
     }
     return result(store, first, rollout);
   }
@@ -444,42 +442,9 @@ public final class RolloutCommand extends Group {
         });
   }
 
-  /**
-   * Polls a completed rollout until all instances have reported the new values, or the timeout
-   * passes. Their reports show whether they need a restart.
-   */
-  private static Rollout withReports(StoreOptions store, Rollouts all, Rollout done) {
-    RolloutPoller poller = new RolloutPoller(store, all, done);
-    long startNanos = poller.nanoTime();
-    Rollout rollout = poller.next();
-    boolean announced = false;
-    while (rollout.findings().unconfirmed() > 0
-        && poller.nanoTime() - startNanos < REPORTS_TIMEOUT.toNanos()) {
-      if (!announced && poller.nanoTime() - startNanos > SILENT_WAIT.toNanos()) {
-        announced = true;
-        store.complain(
-            done.name() + ": the values are stored; waiting for the instances to report them");
-      }
-      rollout = poller.next();
-    }
-    return rollout;
-  }
-
-  private static Optional<String> unconfirmed(Rollout done) {
-    return Optional.of(done.findings().unconfirmed())
-        .filter(count -> count > 0)
-        .map(
-            count ->
-                "%s has stored its values, but %s not applied them within %d s"
-                    .formatted(
-                        done.name(),
-                        count == 1 ? "1 instance has" : count + " instances have",
-                        REPORTS_TIMEOUT.toSeconds()));
-  }
-
   private static int awaitReports(StoreOptions store, Rollouts all, Rollout done) {
-    Rollout rollout = withReports(store, all, done);
-    Optional<String> unconfirmed = unconfirmed(rollout);
+    Rollout rollout = ReportPoller.await(store, all, done);
+    Optional<String> unconfirmed = ReportPoller.unconfirmed(rollout);
     if (unconfirmed.isPresent()) {
       store.explain(RolloutFindings.remarks(rollout));
       throw new CommandFailure(

@@ -215,10 +215,15 @@ abstract class GitOpsFixture {
   }
 
   static Result run(ByteArrayOutputStream out, Object command, String... arguments) {
+    return run(out, new StringWriter(), command, arguments);
+  }
+
+  /** Another thread can read the standard error in {@code err} while the command runs. */
+  static Result run(
+      ByteArrayOutputStream out, StringWriter err, Object command, String... arguments) {
     List<String> words = new ArrayList<>(List.of(arguments));
     words.addAll(
         List.of("--endpoints=" + endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
-    StringWriter err = new StringWriter();
     PrintStream original = System.out;
     System.setOut(new PrintStream(out, true, UTF_8));
     try {
