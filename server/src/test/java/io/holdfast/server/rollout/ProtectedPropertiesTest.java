@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rule protects properties, however a key or a document spells them. */
 @Tag("unit")
@@ -237,8 +236,13 @@ class ProtectedPropertiesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"deleted", "recreated", "demoted", "restricted"})
-  void anApprovalEndsWithItsApproversPermissions(String user) {
+  @CsvSource({
+    "deleted, was deleted or has a new password",
+    "recreated, was deleted or has a new password",
+    "demoted, lacks the role demoted-reviewers",
+    "restricted, lacks read or write permission"
+  })
+  void anApprovalEndsWithItsApproversPermissions(String user, String reason) {
     String layer = "config/" + user + "/";
     String role = user + "-reviewers";
     Administration all = teams.root();
@@ -261,6 +265,9 @@ class ProtectedPropertiesTest {
       all.users().grantRole(user, role);
     }
     assertRefused("no longer counts", () -> root.start(user, Plan.AT_ONCE));
+    assertRefused(reason, () -> root.start(user, Plan.AT_ONCE));
     assertTrue(root.get(user).orElseThrow().draft().needsApproval());
+    assertEquals(Optional.empty(), root.get(user).orElseThrow().draft().approver());
+    assertEquals(Optional.empty(), root.list(layer).get(0).draft().approver());
   }
 }

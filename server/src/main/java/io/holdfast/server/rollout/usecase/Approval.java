@@ -160,7 +160,7 @@ record Approval(
     return !rollout.draft().approver().isEmpty() && !effects.isAsApproved(rollout, this);
   }
 
-  String whyOutdated(Rollout rollout) {
+  private String whyOutdated(Rollout rollout) {
     return "the approval by "
         + Texts.shortened(rollout.draft().approver())
         + (effects.isRecorded(rollout)
@@ -173,17 +173,61 @@ record Approval(
    * is valid only while the approver still has the required roles and permissions.
    */
   boolean lacksApprover(AuthState auth, Rollout rollout) {
+    return wasNeverGiven(rollout.draft())
+        || (!rules.isEmpty() && objectionToApprover(auth, rollout).isPresent());
+  }
+
+  /**
+   * Says why a draft's stored approval does not count. Returns empty if it counts, or if the draft
+   * has none.
+   */
+  Optional<String> whyInvalid(AuthState auth, Rollout rollout) {
     Draft draft = rollout.draft();
-    return wasNeverGiven(draft)
-        || (!rules.isEmpty()
-            && draft
-                .approval()
-                .caller(auth, draft.approver())
-                .filter(approver -> !draft.writtenBy().couldBe(approver))
-                .filter(approver -> missingRole(rules, auth, approver).isEmpty())
-                .filter(
-                    approver -> missingLayers(new Permissions(auth, approver), rollout).isEmpty())
-                .isEmpty());
+    if (isOutdated(rollout)) {
+      return Optional.of(whyOutdated(rollout));
+    }
+    if (draft.approver().isEmpty() || !lacksApprover(auth, rollout)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the approval by "
+            + Texts.shortened(draft.approver())
+            + " no longer counts, because "
+            + objectionToApprover(auth, rollout)
+                .orElse("the rules now require a role that they did not require then"));
+  }
+
+  /**
+   * Returns the rollout as clients see it, which is without an approval that would not let it
+   * start. A rollout that has already run keeps the name of an approver who has lost the role or
+   * the permissions since, because the name is part of its history.
+   */
+  Rollout withValidApproval(AuthState auth, Rollout rollout) {
+    boolean invalid =
+        rollout.state() == Rollout.State.DRAFT
+            ? whyInvalid(auth, rollout).isPresent()
+            : isOutdated(rollout);
+    return invalid ? rollout.with(rollout.draft().withoutApproval()) : rollout;
+  }
+
+  /** Returns why the user who approved a draft could not do so now, or empty if they could. */
+  private Optional<String> objectionToApprover(AuthState auth, Rollout rollout) {
+    Draft draft = rollout.draft();
+    Optional<Caller> known = draft.approval().caller(auth, draft.approver());
+    if (known.isEmpty()) {
+      return Optional.of("that user was deleted or has a new password");
+    }
+    Caller approver = known.get();
+    if (draft.writtenBy().couldBe(approver)) {
+      return Optional.of("that user may be the draft's author");
+    }
+    Optional<String> role = missingRole(rules, auth, approver);
+    if (role.isPresent()) {
+      return Optional.of("that user lacks the role " + Texts.shortened(role.get()));
+    }
+    return missingLayers(new Permissions(auth, approver), rollout).isEmpty()
+        ? Optional.empty()
+        : Optional.of("that user lacks read or write permission on a protected layer");
   }
 
   /**

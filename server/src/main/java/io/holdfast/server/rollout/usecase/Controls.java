@@ -223,20 +223,16 @@ record Controls(StepRunner steps) {
   }
 
   private Permissions withoutApproval(Requester who, Rollout rollout, Approval approval) {
-    boolean outdated = approval.isOutdated(rollout);
-    String approver = rollout.draft().approver();
+    Optional<String> invalid = approval.whyInvalid(steps.permissions(who.caller()).auth(), rollout);
     String detail =
-        (outdated ? approval.whyOutdated(rollout) + "; " : "")
+        invalid.map(reason -> reason + "; ").orElse("")
             + rollout.title()
             + " must be approved by someone other than its author, because of the rule on "
             + Texts.shortened(approval.rules().get(0).prefix())
             + (approval.roles().isEmpty()
                 ? ""
                 : "; the approver needs the role "
-                    + Texts.shortened(String.join(" and ", approval.roles())))
-            + (approver.isEmpty() || outdated
-                ? ""
-                : "; the approval by " + Texts.shortened(approver) + " no longer counts");
+                    + Texts.shortened(String.join(" and ", approval.roles())));
     return steps.permissions(
         steps
             .gate()

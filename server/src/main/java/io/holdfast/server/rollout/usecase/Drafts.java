@@ -97,8 +97,8 @@ record Drafts(StepRunner steps) {
             .filter(old -> Reverts.canReuse(reader, old, approval, revert.orElseThrow()));
     if (waiting.isPresent()) {
       boolean needsApproval = approval.lacksApprover(permissions.auth(), waiting.get());
-      return steps.nothing(
-          reader, new Status(permissions.shown(waiting.get()), needsApproval, false));
+      Rollout kept = approval.withValidApproval(permissions.auth(), waiting.get());
+      return steps.nothing(reader, new Status(permissions.shown(kept), needsApproval, false));
     }
     if (revert.isPresent()) {
       replaced.flatMap(old -> Reverts.noteOnReplacing(old.rollout())).ifPresent(who.notes());

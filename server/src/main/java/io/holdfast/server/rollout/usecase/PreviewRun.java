@@ -209,11 +209,9 @@ final class PreviewRun {
   }
 
   private void addApproval(Rollout draft, Approval approval, WritePreview preview) {
-    boolean outdated = approval.isOutdated(draft);
-    if (outdated) {
-      preview.add(new Finding(Kind.OTHER, false, "", "", approval.whyOutdated(draft)));
-    }
-    if (outdated || approval.lacksApprover(permissions.auth(), draft)) {
+    Optional<String> invalid = approval.whyInvalid(permissions.auth(), draft);
+    invalid.ifPresent(reason -> preview.add(new Finding(Kind.OTHER, false, "", "", reason)));
+    if (invalid.isPresent() || approval.lacksApprover(permissions.auth(), draft)) {
       steps.gate().report(who, approval, true, preview);
     } else if (!approval.effects().besideOthers(draft, approval).same()) {
       preview.add(

@@ -144,17 +144,17 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
 
   /**
    * Returns a rollout's status, including whether it needs approval and whether the caller may give
-   * it. If other writes have altered the draft's effect since it was approved, it is shown as not
-   * approved.
+   * it. A draft whose approval no longer counts is shown as not approved.
    *
    * @param approval the approval rules that cover the draft's changes; for a rollout that cannot be
    *     started, pass one that was computed for an empty list of changes
    */
   private Status review(Rollout rollout, Approval approval) {
-    boolean outdated = approval.isOutdated(rollout);
+    Rollout current = approval.withValidApproval(permissions.auth(), rollout);
+    boolean lostApproval = !current.draft().approver().equals(rollout.draft().approver());
     return new Status(
-        permissions.shown(outdated ? rollout.with(rollout.draft().withoutApproval()) : rollout),
-        outdated
+        permissions.shown(current),
+        lostApproval
             || rollout.draft().isRejected()
             || approval.lacksApprover(permissions.auth(), rollout),
         mayApprove(rollout, approval));
@@ -231,11 +231,9 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   }
 
   private Rollout withCurrentApproval(Rollout one) {
-    boolean outdated =
-        one.canStart()
-            && !one.draft().approver().isEmpty()
-            && approvalOf(reader.changes(one.draft())).isOutdated(one);
-    return outdated ? one.with(one.draft().withoutApproval()) : one;
+    return one.canStart() && !one.draft().approver().isEmpty()
+        ? approvalOf(reader.changes(one.draft())).withValidApproval(permissions.auth(), one)
+        : one;
   }
 
   /** Finds a rollout by name, preferring a draft to an ended rollout of the same name. */

@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.driver.admin.Administration;
@@ -9,7 +10,10 @@ import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
 import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.rollout.Reports;
+import java.io.ByteArrayOutputStream;
+import java.io.StringWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -80,7 +84,21 @@ class RevertCommandTest extends GitOpsFixture {
     assertThrows(TimeoutException.class, () -> start.get(1, TimeUnit.SECONDS));
     long revision = store.put("other", "").revision();
     List.of("a", "b").forEach(id -> reports.offerExit(id, revision, ""));
-    start.get().exits(0).says("berths: completed").omits("have not reported");
+    start.get().exits(0).says("berths: completed").omits("have not reported").omits("warning");
+  }
+
+  @Test
+  void itWarnsOfAnInstanceThatStopsReportingDuringTheWait() throws Exception {
+    Reports reports = publish("mole");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    StringWriter err = new StringWriter();
+    CompletableFuture<Result> revert =
+        CompletableFuture.supplyAsync(
+            () -> run(out, err, new RolloutCommand(), "revert", "mole", "--wait", ROOT));
+    TestCluster.awaitTrue("the wait", () -> err.toString().contains("waiting for the instances"));
+    reports.offerExit("a", store.put("other", "").revision(), "");
+    store.delete(reports.keyOf("b"));
+    revert.get().exits(0).says("warning: pod-b stopped reporting").omits("pod-a");
   }
 
   @Test
@@ -109,6 +127,31 @@ class RevertCommandTest extends GitOpsFixture {
     withNotes(() -> run(new RolloutCommand(), "revert", "slip", "--restart", ROOT))
         .exits(5)
         .says("the approval by second has ended");
+  }
+
+  @Test
+  void anApprovalIsShownOnlyWhileItCounts() {
+    publish("wharf");
+    admin("approval require config/wharf/").exits(0);
+    Administration.of(store).users().add("third", "secret".toCharArray());
+    admin("user grant-role third root").exits(0);
+    run(new RolloutCommand(), "revert", "wharf", ROOT).exits(5);
+    run(new DraftCommand(), "approve", "revert-wharf", "--user=third:secret").exits(0);
+
+    admin("user revoke-role third root").exits(0);
+    run(new DraftCommand(), "diff", "revert-wharf", ROOT)
+        .exits(0)
+        .says("draft, needs approval", "the approval by third no longer counts, because")
+        .omits("approved by");
+    run(new RolloutCommand(), "list", "--application=wharf", ROOT).exits(0).omits("third");
+    assertEquals(
+        Optional.empty(),
+        Administration.of(store).rollouts().revert("wharf", false).draft().approver());
+
+    admin("user grant-role third root").exits(0);
+    run(new DraftCommand(), "diff", "revert-wharf", ROOT)
+        .says("approved by third")
+        .omits("no longer counts");
   }
 
   @Test
