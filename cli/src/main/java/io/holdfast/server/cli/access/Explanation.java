@@ -60,6 +60,11 @@ record Explanation(Access access, Action action) {
     return switch (status.getCode()) {
       case UNAUTHENTICATED -> notSignedIn();
       case PERMISSION_DENIED -> forbidden();
+      case UNIMPLEMENTED ->
+          cannot(
+              ExitCodes.FAILED,
+              known.orElse(text == null ? status.toString() : text),
+              remedy(ErrorState.NOT_SUPPORTED));
       case DEADLINE_EXCEEDED -> unanswered("no response", false, ErrorReason.OTHER);
       case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN ->
           unanswered(known.orElse("connection lost"), false, ErrorReason.OTHER);
@@ -206,6 +211,8 @@ record Explanation(Access access, Action action) {
       case SPACE_EXCEEDED ->
           "Delete keys and compact (holdfast compaction REVISION), then run holdfast"
               + " alarm disarm; or raise --quota-backend-bytes.";
+      case NOT_SUPPORTED ->
+          "The store is etcd, or a member runs an earlier release of Holdfast. Upgrade all members.";
       case COMPACTED -> "That revision has been compacted. Specify a later revision.";
       case FUTURE_REVISION -> "That revision does not exist yet. Specify an earlier revision.";
       case LEASE_LOST ->

@@ -2,6 +2,7 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.TxnRequest;
@@ -20,10 +21,12 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,6 +44,8 @@ import picocli.CommandLine.Parameters;
     })
 public final class WebhookCommand extends Group {
   private static final String NAME = "The webhook's name.";
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   @Command(
       name = "set",
@@ -107,8 +112,31 @@ public final class WebhookCommand extends Group {
           store.explain(
               "Webhook " + name + " set, with links to " + links + ". Its signing secret is:\n");
           store.print(CommandOutput.line(secret, JsonText.object("name", name, "secret", secret)));
+          whyNotStarted(connection, name).ifPresent(text -> store.complain("warning: " + text));
           return 0;
         });
+  }
+
+  /**
+   * Waits until the leader has stored the webhook's progress, and returns a warning if it does not.
+   * A store without webhooks accepts the definition as an ordinary key, and never sends a message.
+   */
+  private static Optional<String> whyNotStarted(Connection store, String name) {
+    long startNanos = System.nanoTime();
+    try {
+      while (store.get(Webhook.PROGRESS + name).isEmpty()) {
+        if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
+          return Optional.of(
+              "the leader has not started the webhook. It sends nothing if the store is etcd, or"
+                  + " while a member runs a release without webhooks; see holdfast webhook list");
+        }
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+      return Optional.empty();
+    } catch (HoldfastException failed) {
+      // The webhook is stored, so the command must not fail.
+      return Optional.of("cannot check whether the webhook has started: " + failed.summary());
+    }
   }
 
   private static String read(String file) {

@@ -35,6 +35,8 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -166,6 +169,19 @@ class AdministrationCommandsTest {
     store.refuses("Get", Status.UNIMPLEMENTED);
     assertEquals(0, run("role get guest"), err::toString);
     assertEquals("Role guest\nKV Read:\nKV Write:\n", said(), "a store of etcd has no more");
+  }
+
+  @Test
+  void namesTheRemedyIfTheStoreLacksAMethod() {
+    assertEquals(1, run("alert list"), err::toString);
+    assertTrue(remedy.contains("Upgrade all members"), remedy);
+  }
+
+  @Test
+  void warnsIfNoMemberStartsAWebhook(@TempDir Path folder) throws IOException {
+    Path url = Files.writeString(folder.resolve("url"), "https://receiver.invalid/hook");
+    assertEquals(0, run(List.of("webhook", "set", "chat", "--url-file=" + url)), err::toString);
+    assertTrue(err.toString().contains("has not started the webhook"), err::toString);
   }
 
   @Test
@@ -374,7 +390,11 @@ class AdministrationCommandsTest {
   }
 
   private int run(String line) {
-    List<String> arguments = new ArrayList<>(Arrays.asList(line.split(" ")));
+    return run(Arrays.asList(line.split(" ")));
+  }
+
+  private int run(List<String> words) {
+    List<String> arguments = new ArrayList<>(words);
     if (!arguments.contains("--endpoints")) {
       arguments.addAll(List.of("--endpoints", store.endpoint()));
     }
