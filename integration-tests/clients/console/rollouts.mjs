@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import {
   addUser, button, call, confirm, dialog, entries, link, look, lookAtBothSizes, main, open, page, play, put, see, send, signIn, stored, textbox,
-  turnUsersOn, type,
+  tokenOf, turnUsersOn, type,
 } from './visitor.mjs';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
@@ -135,6 +135,22 @@ await play({
     await confirm('Revert');
     await page.waitForURL(url => url.hash.includes('/revert-larger-pool'));
     assert.deepEqual(await stored('config/till/'), {password: 'hunter2', pool: '10'});
+  },
+
+  async 'a revert that replaces a rejected draft shows the warning'() {
+    const name = 'revert-revert-larger-pool';
+    const revert = async () => {
+      await open('rollout/revert-larger-pool');
+      await state('completed');
+      await act('Revert');
+      await page.waitForURL(url => url.hash.includes(`/${name}`));
+    };
+    await revert();
+    await send('POST', `/api/v1/rollouts/${name}/reject`, JSON.stringify({message: 'not today'}), {Authorization: await tokenOf('carla')});
+    await revert();
+    await see('Warning: this revert replaces the draft that carla rejected: not today', page.locator('#message'));
+    await lookAtBothSizes('revert-replaced');
+    await act('Delete');
   },
 
   async 'an emergency turns the request for approval into a write'() {

@@ -167,17 +167,17 @@ final class StoreRollouts implements Rollouts {
 
   @Override
   public List<Rollout> list(String target) {
-    return list(RolloutListRequest.newBuilder().setTarget(target).build());
+    return list(RolloutListRequest.newBuilder().setTarget(target));
   }
 
   @Override
   public List<Rollout> listReaching(String target) {
-    return list(RolloutListRequest.newBuilder().setTarget(target).setReaching(true).build());
+    return list(RolloutListRequest.newBuilder().setTarget(target).setReaching(true));
   }
 
-  private List<Rollout> list(RolloutListRequest request) {
+  private List<Rollout> list(RolloutListRequest.Builder request) {
     return calls
-        .read("rollouts.list", RolloutsGrpc.getListMethod(), request)
+        .read("rollouts.list", RolloutsGrpc.getListMethod(), request.setReview(true).build())
         .getRolloutsList()
         .stream()
         .map(RolloutMessages::rollout)

@@ -99,7 +99,7 @@ public record Rollout(
    *     caller may approve the draft, and other writes have since changed what it would do, {@link
    *     Rollouts#get} appends a suffix to the ID
    * @param author empty without authentication
-   * @param needsApproval whether it needs an approval before it can start; false in a listing
+   * @param needsApproval whether it needs an approval before it can start
    * @param rejection present from a rejection until the next approval
    */
   public record Content(

@@ -403,7 +403,7 @@ public final class RolloutCommand extends Group {
       @Option(
               names = "--wait",
               description =
-                  "Wait for the restarts and the instances' reports. The exit code is 1 if an instance still runs without the former values.")
+                  "Wait for the restarts and the instances' reports. The exit code is 1 if an instance has not applied the former values, or needs a restart for any change.")
           boolean wait) {
     if (restart && noRestart) {
       throw CommandFailure.usage("--restart contradicts --no-restart", "Use only one of them.");

@@ -97,6 +97,7 @@ record Drafts(StepRunner steps) {
             .filter(old -> Reverts.canReuse(reader, old, approval, revert.orElseThrow()));
     if (waiting.isPresent()) {
       boolean needsApproval = approval.lacksApprover(permissions.auth(), waiting.get());
+      approval.whyInvalid(permissions.auth(), waiting.get()).ifPresent(who.notes());
       Rollout kept = approval.withValidApproval(permissions.auth(), waiting.get());
       return steps.nothing(reader, new Status(permissions.shown(kept), needsApproval, false));
     }

@@ -85,7 +85,7 @@ final class Reverts {
     }
     if (draft.isRejected()) {
       return Optional.of(
-          "accepted, but it replaces the draft that "
+          "this revert replaces the draft that "
               + Texts.shortened(draft.rejection().user())
               + " rejected: "
               + Texts.shortened(draft.rejection().message()));
@@ -94,7 +94,7 @@ final class Reverts {
         .filter(approver -> !approver.isEmpty())
         .map(
             approver ->
-                "accepted, but it replaces the earlier draft, so the approval by "
+                "this revert replaces the earlier draft, so the approval by "
                     + Texts.shortened(approver)
                     + " has ended");
   }

@@ -36,6 +36,7 @@ const PREFIX = new URL('..', import.meta.url).pathname.slice(0, -1);
 // Clusters behind one proxy share the origin's storage.
 const TOKEN = `holdfast-token${PREFIX}`;
 const KEYS_MAX = 10_000;
+const WARNING_MILLIS = 20_000;
 
 async function send(path, options, token) {
   const headers = {'Holdfast-Masks': 'true', ...options.headers, ...(token && {Authorization: `Bearer ${token}`})};
@@ -179,9 +180,19 @@ function route(name, parameters = {}) {
 
 const json = async (path, options) => (await request(path, options)).json();
 
+/** Shows the warning that the member has sent with a successful response, if any. Returns the response. */
+function showWarning(answer) {
+  const warning = answer.headers.get('Holdfast-Note');
+  if (warning) {
+    // The warnings about a write have no subject.
+    say(`Warning: ${/^(accepted|not checked)/.test(warning) ? 'the change was ' : ''}${warning}.`, WARNING_MILLIS);
+  }
+  return answer;
+}
+
 export const get = (name, parameters, signal) => json(route(name, parameters), {signal});
-export const post = (name, message, headers, signal) => json(route(name), {...posting(message, headers), signal});
-export const change = (method, name, parameters, headers) => request(route(name, parameters), {method, headers});
+export const post = async (name, message, headers, signal) => showWarning(await request(route(name), {...posting(message, headers), signal})).json();
+export const change = (method, name, parameters, headers) => request(route(name, parameters), {method, headers}).then(showWarning);
 export const check = changes => post('check', changes);
 export const messageHeader = text => (text.trim() ? {'Holdfast-Message': encodeURIComponent(text.trim().toWellFormed())} : {});
 export const parse = (parameters, file) => json(route('parse', parameters), {method: 'POST', body: file});

@@ -1,6 +1,7 @@
 package io.holdfast.server.cli.gitops;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.driver.admin.Administration;
@@ -121,7 +122,7 @@ class RevertCommandTest extends GitOpsFixture {
     run(new DraftCommand(), "reject", "revert-slip", "-m", "not today", second).exits(0);
     withNotes(() -> run(new RolloutCommand(), "revert", "slip", ROOT))
         .exits(5)
-        .says("replaces the draft that second rejected: not today");
+        .says("warning: this revert replaces the draft that second rejected: not today");
 
     run(new DraftCommand(), "approve", "revert-slip", second).exits(0);
     withNotes(() -> run(new RolloutCommand(), "revert", "slip", "--restart", ROOT))
@@ -144,6 +145,11 @@ class RevertCommandTest extends GitOpsFixture {
         .says("draft, needs approval", "the approval by third no longer counts, because")
         .omits("approved by");
     run(new RolloutCommand(), "list", "--application=wharf", ROOT).exits(0).omits("third");
+    run(new DraftCommand(), "list", "--application=wharf", "-w", "json", ROOT)
+        .says("\"needs_approval\":true");
+    withNotes(() -> run(new RolloutCommand(), "revert", "wharf", ROOT))
+        .exits(5)
+        .says("warning: the approval by third no longer counts");
     assertEquals(
         Optional.empty(),
         Administration.of(store).rollouts().revert("wharf", false).draft().approver());
@@ -152,6 +158,8 @@ class RevertCommandTest extends GitOpsFixture {
     run(new DraftCommand(), "diff", "revert-wharf", ROOT)
         .says("approved by third")
         .omits("no longer counts");
+    assertFalse(
+        Administration.of(store).rollouts().list("config/wharf/").get(0).draft().needsApproval());
   }
 
   @Test
