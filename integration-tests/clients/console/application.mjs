@@ -263,6 +263,22 @@ await play({
     assert.match(await typeOf('config/returns/db/password'), /literal=true/);
   },
 
+  async 'without a profile, a new property of a Spring application goes to its base layer'() {
+    await put('holdfast/schemas/config/clinic/@application/1', JSON.stringify({
+      holdfastSchema: 2, application: 'clinic', version: '1', dialect: 'spring', properties: [{name: 'rooms', type: 'string', javaType: 'String', default: '1'}],
+    }));
+    await put('config/clinic,default/vets', '2');
+    await open('properties/config/clinic');
+    await button('Edit vets').click();
+    await textbox('vets').fill('3');
+    await button('Edit rooms').click();
+    await textbox('rooms').fill('4');
+    await button('Review changes').click();
+    await confirm('Save');
+    assert.deepEqual(await stored('config/clinic/'), {rooms: '4'});
+    assert.deepEqual(await stored('config/clinic,default/'), {vets: '3'});
+  },
+
   async 'in the dark, on a phone, and for a reader'() {
     await open('properties/config/orders,prod');
     await see('500 properties');

@@ -1,7 +1,7 @@
 // Unsaved edits of an application's properties, and the changes of keys that the member makes of them.
 import * as api from './api.js';
 import {LITERAL, expansionWarning, isExpanded, typeFor} from './literal.js';
-import {sourcesOf} from './places.js';
+import {folderOf, sourcesOf} from './places.js';
 import {sameEntry} from './review.js';
 import {mayChange} from './rights.js';
 
@@ -30,9 +30,17 @@ export function editsOf(page) {
 /** Whether a key of a layer sets a property by itself, not as a document. */
 export const hasKeyIn = (property, layer) => sourcesOf(property).some(one => one.layer === layer && !one.inDocument);
 
-/** The highest one comes first and is the default, so that an edit on a profile's page changes no other profile. */
-export const writableLayers = (property, layers) => layers.filter(layer =>
-  mayChange({key: layer + property.path}) || sourcesOf(property).some(one => one.layer === layer && !one.inDocument && mayChange(one)));
+/**
+ * The first layer is the default. It is the highest one, so that an edit on a profile's page changes no other profile. On the page without a
+ * profile it is the base layer, although Spring's profile `default` is higher, unless that profile sets the property and would hide the edit.
+ */
+export function writableLayers(property, layers, place) {
+  const writable = layers.filter(layer =>
+    mayChange({key: layer + property.path}) || sourcesOf(property).some(one => one.layer === layer && !one.inDocument && mayChange(one)));
+  const base = folderOf(place);
+  const prefersBase = !place.profile && writable.includes(base) && !layers.slice(0, layers.indexOf(base)).includes(property.source?.layer);
+  return prefersBase ? [base, ...writable.filter(layer => layer !== base)] : writable;
+}
 
 /** Whether applications get the value of a key without expanding it. */
 export const isLiteralNow = async (key, value = '') => isExpanded(value) && (await api.read(key))?.contentType === LITERAL;

@@ -30,7 +30,7 @@ export function flagsTab(place, signal) {
     const byName = Object.fromEntries(properties.map(property => [property.name, property]));
     const rows = flags.map(flag => {
       const property = byName[flag.property];
-      const [layer] = writableLayers(property, layers);
+      const [layer] = writableLayers(property, layers, place);
       return row(flag, property, place, layer && (replacements => save(place, {property, revision, layer}, flag, replacements)));
     });
     if (rows.length === 0) {

@@ -253,7 +253,7 @@ class PropertyTable {
     }
     const {row, signatures} = this.#rows.get(name);
     const edit = this.#edits.get(name);
-    const writable = writableLayers(edit?.property ?? property, this.#state.layers);
+    const writable = writableLayers(edit?.property ?? property, this.#state.layers, this.#place);
     const author = source && this.#state.authors.get(source.modRevision);
     [
       [[property.unknown, property.suggestion], () => nameCell(property)],
@@ -325,7 +325,7 @@ class PropertyTable {
 
   async #begin(property, isNew = false) {
     const start = property.value ?? property.declared?.default ?? '';
-    const [layer] = writableLayers(property, this.#state.layers);
+    const [layer] = writableLayers(property, this.#state.layers, this.#place);
     if (!layer) {
       throw new Error(`You do not have permission to change ${property.name}.`);
     }
