@@ -146,9 +146,9 @@ await play({
       await page.waitForURL(url => url.hash.includes(`/${name}`));
     };
     await revert();
-    await send('POST', `/api/v1/rollouts/${name}/reject`, JSON.stringify({message: 'not today'}), {Authorization: await tokenOf('carla')});
+    await send('POST', `/api/v1/rollouts/${name}/reject`, JSON.stringify({message: 'Größe'}), {Authorization: await tokenOf('carla')});
     await revert();
-    await see('Warning: this revert replaces the draft that carla rejected: not today', page.locator('#message'));
+    await see('Warning: this revert replaces the draft that carla rejected: Größe', page.locator('#message'));
     await lookAtBothSizes('revert-replaced');
     await act('Delete');
   },

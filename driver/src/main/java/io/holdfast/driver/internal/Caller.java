@@ -24,6 +24,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Sends requests: counts them, gives them a deadline and a token, and fails them all when the
@@ -45,6 +48,7 @@ final class Caller {
 
   private static final Metadata.Key<String> NOTE =
       Metadata.Key.of("holdfast-note", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Pattern NOTE_ESCAPE = Pattern.compile("\\\\u(\\p{XDigit}{4})");
 
   private final AtomicReference<String> lastNote = new AtomicReference<>();
   private final Settings settings;
@@ -254,9 +258,17 @@ final class Caller {
     if (note != null && !note.equals(lastNote.getAndSet(note))) {
       // The notes of a write have no subject; any other is a whole sentence.
       boolean ofWrite = note.startsWith("accepted") || note.startsWith("not checked");
+      String text = NOTE_ESCAPE.matcher(note).replaceAll(Caller::unescaped);
       System.getLogger("io.holdfast.driver.notes")
-          .log(System.Logger.Level.WARNING, ofWrite ? "the write was " + note : note);
+          .log(System.Logger.Level.WARNING, ofWrite ? "the write was " + text : text);
     }
+  }
+
+  /** Decodes one escape of a note. That of a control character is kept, as the note is logged. */
+  private static String unescaped(MatchResult escape) {
+    char decoded = (char) Integer.parseInt(escape.group(1), 16);
+    return Matcher.quoteReplacement(
+        Character.isISOControl(decoded) ? escape.group() : String.valueOf(decoded));
   }
 
   private CompletableFuture<Optional<String>> withoutUser() {

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  * notes, such as which checks could not be made.
  */
 public final class WriteHeaders implements ServerInterceptor {
-  private static final String NAME = "Holdfast-Note";
+  private static final String NAME = NoteHeader.NAME;
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of(NAME, Metadata.ASCII_STRING_MARSHALLER);
   private static final Context.Key<Consumer<String>> CURRENT =
@@ -158,12 +158,8 @@ public final class WriteHeaders implements ServerInterceptor {
           @Override
           public void sendHeaders(Metadata headers) {
             if (!notes.isEmpty()) {
-              String text =
-                  String.join("; ", notes)
-                      .replace("; accepted, but ", "; also, ")
-                      .replaceAll("[^ -~]", "?");
-              headers.put(
-                  HEADER, text.length() > CHARS_MAX ? text.substring(0, CHARS_MAX) + "..." : text);
+              String text = String.join("; ", notes).replace("; accepted, but ", "; also, ");
+              headers.put(HEADER, NoteHeader.encode(text, CHARS_MAX));
             }
             super.sendHeaders(headers);
           }

@@ -8,6 +8,7 @@ import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.grpc.NoteHeader;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
@@ -175,9 +176,8 @@ public class ExportResource {
         Response.ok(file).header("Holdfast-Revision", reader.revision());
     export.notes().stream()
         .limit(NOTES_MAX)
-        .map(note -> note.substring(0, Math.min(note.length(), NOTE_LENGTH_MAX)))
-        .map(note -> note.replaceAll("[^ -~]", "?"))
-        .forEach(note -> response.header("Holdfast-Note", note));
+        .map(note -> NoteHeader.encode(note, NOTE_LENGTH_MAX))
+        .forEach(note -> response.header(NoteHeader.NAME, note));
     return response.build();
   }
 }

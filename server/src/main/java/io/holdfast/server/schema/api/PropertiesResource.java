@@ -3,7 +3,6 @@ package io.holdfast.server.schema.api;
 import static com.google.common.base.Strings.emptyToNull;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import com.google.common.base.Ascii;
 import io.holdfast.api.holdfastpb.DeclaredProperty;
 import io.holdfast.api.holdfastpb.EffectiveProperty;
 import io.holdfast.api.holdfastpb.PropertiesRequest;
@@ -13,6 +12,7 @@ import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.exporting.ValuesFile;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.grpc.NoteHeader;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
@@ -231,8 +231,8 @@ public class PropertiesResource {
     Response.ResponseBuilder response = Response.ok(Payload.text(type, file.text()));
     Stream.concat(warnings.stream(), file.notes().stream())
         .limit(NOTES_MAX)
-        .map(note -> Ascii.truncate(note.replaceAll("[^ -~]", "?"), NOTE_CHARS_MAX, "..."))
-        .forEach(note -> response.header("Holdfast-Note", note));
+        .map(note -> NoteHeader.encode(note, NOTE_CHARS_MAX))
+        .forEach(note -> response.header(NoteHeader.NAME, note));
     return response.build();
   }
 

@@ -180,9 +180,13 @@ function route(name, parameters = {}) {
 
 const json = async (path, options) => (await request(path, options)).json();
 
+/** The warning in a response's header, with its escapes decoded; undefined if there is none. */
+export const warningOf = answer =>
+  answer.headers.get('Holdfast-Note')?.replace(/\\u([\da-f]{4})/g, (escape, code) => String.fromCharCode(Number.parseInt(code, 16)));
+
 /** Shows the warning that the member has sent with a successful response, if any. Returns the response. */
 function showWarning(answer) {
-  const warning = answer.headers.get('Holdfast-Note');
+  const warning = warningOf(answer);
   if (warning) {
     // The warnings about a write have no subject.
     say(`Warning: ${/^(accepted|not checked)/.test(warning) ? 'the change was ' : ''}${warning}.`, WARNING_MILLIS);

@@ -128,7 +128,7 @@ export function exportPage(prefix, signal) {
     const blob = await answer.blob();
     const [text, hidden] = await Promise.all([blob, await withMasks.blob()].map(one => one.slice(0, PREVIEW_BYTES).text()));
     return [
-      answer.headers.has('Holdfast-Note') && element('p', {class: 'notice warn'}, answer.headers.get('Holdfast-Note')),
+      api.warningOf(answer) && element('p', {class: 'notice warn'}, api.warningOf(answer)),
       isPartial() && note('Only the profiles that you may read are included.'),
       blob.size === 0 ? note(`There are no keys under ${prefix || 'the root'}.`)
         : concealed(hidden !== text,

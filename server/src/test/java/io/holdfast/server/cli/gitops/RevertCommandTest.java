@@ -119,10 +119,10 @@ class RevertCommandTest extends GitOpsFixture {
     admin("user grant-role second root").exits(0);
     String second = "--user=second:secret";
     run(new RolloutCommand(), "revert", "slip", ROOT).exits(5);
-    run(new DraftCommand(), "reject", "revert-slip", "-m", "not today", second).exits(0);
+    run(new DraftCommand(), "reject", "revert-slip", "-m", "Größe 不要 \\u0041", second).exits(0);
     withNotes(() -> run(new RolloutCommand(), "revert", "slip", ROOT))
         .exits(5)
-        .says("warning: this revert replaces the draft that second rejected: not today");
+        .says("warning: this revert replaces the draft that second rejected: Größe 不要 \\u0041");
 
     run(new DraftCommand(), "approve", "revert-slip", second).exits(0);
     withNotes(() -> run(new RolloutCommand(), "revert", "slip", "--restart", ROOT))
