@@ -189,7 +189,8 @@ function showWarning(answer) {
   const warning = warningOf(answer);
   if (warning) {
     // The warnings about a write have no subject.
-    say(`Warning: ${/^(accepted|not checked)/.test(warning) ? 'the change was ' : ''}${warning}.`, WARNING_MILLIS);
+    const subject = /^(accepted|not checked)/.test(warning) ? 'the change was ' : '';
+    say(`Warning: ${subject}${warning}${warning.endsWith('.') ? '' : '.'}`, WARNING_MILLIS);
   }
   return answer;
 }
