@@ -11,6 +11,7 @@ import io.holdfast.harness.Flavor;
 import io.holdfast.harness.MemberProcess;
 import io.holdfast.harness.Programs;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
@@ -30,6 +31,8 @@ class FullMemberIT {
   private static final String KEY = "config/shop/mode";
   private static final String REFUSAL = "connections; close idle clients or increase the heap";
   private static final String HTTP_2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
+  private static final String HEALTH =
+      "GET /health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
 
   @TempDir Path folder;
   private final List<Socket> sockets = new ArrayList<>();
@@ -63,15 +66,12 @@ class FullMemberIT {
       }
       put(member, "second");
       fill(member);
-      String response =
-          new String(
-              open(member, "GET /health HTTP/1.1\r\n\r\n").getInputStream().readAllBytes(),
-              US_ASCII);
+      String response = health(member);
       assertTrue(response.startsWith("HTTP/1.1 503") && response.contains(REFUSAL), response);
       List<String> get =
           List.of(Flavor.launcher().toString(), "get", KEY, "--endpoints", member.endpoint());
-      String message = Programs.run(get, Flavor.HOLDFAST.environment(), PATIENCE).err();
-      assertTrue(message.contains("too many connections"), message);
+      Programs.Outcome refused = Programs.run(get, Flavor.HOLDFAST.environment(), PATIENCE);
+      assertTrue(refused.err().contains("too many connections"), refused.toString());
 
       try (ShopProcess shop = new ShopProcess(folder.resolve("shop"), member.endpoint())) {
         Await.until(() -> shop.has("first") && shop.log().contains(REFUSAL), PATIENCE, shop::log);
@@ -89,18 +89,41 @@ class FullMemberIT {
     }
   }
 
-  /** Until several are refused in a row, because earlier clients may still be leaving. */
-  private void fill(MemberProcess member) throws IOException {
-    for (int refused = 0; refused < 20; ) {
+  /**
+   * Takes every connection that the member allows. A refusal does not prove that: the member closes
+   * the readiness check's connection once it has been idle for some seconds, which frees a place.
+   */
+  private void fill(MemberProcess member) {
+    Await.until(
+        () -> {
+          try {
+            connectUntilRefused(member);
+            return health(member).contains("at most " + sockets.size() + " connections");
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        PATIENCE,
+        () -> "the member admits only " + sockets.size() + " connections:\n" + member.log());
+  }
+
+  private void connectUntilRefused(MemberProcess member) throws IOException {
+    do {
       assertTrue(sockets.size() < 3000, "the member has no limit");
-      refused = open(member, HTTP_2).getInputStream().read() < 0 ? refused + 1 : 0;
+      sockets.add(open(member, HTTP_2));
+    } while (sockets.get(sockets.size() - 1).getInputStream().read() >= 0);
+    sockets.remove(sockets.size() - 1).close();
+  }
+
+  private static String health(MemberProcess member) throws IOException {
+    try (Socket socket = open(member, HEALTH)) {
+      return new String(socket.getInputStream().readAllBytes(), US_ASCII);
     }
   }
 
-  private Socket open(MemberProcess member, String opening) throws IOException {
+  private static Socket open(MemberProcess member, String opening) throws IOException {
     URI address = URI.create("//" + member.endpoint());
     Socket socket = new Socket(address.getHost(), address.getPort());
-    sockets.add(socket);
     socket.getOutputStream().write(opening.getBytes(US_ASCII));
     return socket;
   }
