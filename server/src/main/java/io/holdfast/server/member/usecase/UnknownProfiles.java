@@ -194,7 +194,7 @@ public record UnknownProfiles(ApplicationDirectory directory) {
                     .noneMatch(origin -> directory.profiles(place, origin).contains(profile)))
         .map(
             meant ->
-                "the profile %s of %s has keys, but no role or instance; the created profiles are %s"
+                "the profile %s of %s has keys and no role or instance; the created profiles are %s"
                     .formatted(
                         shortened(profile),
                         shortened(place.application()),

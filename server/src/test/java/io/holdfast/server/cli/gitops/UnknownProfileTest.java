@@ -93,7 +93,7 @@ class UnknownProfileTest extends GitOpsFixture {
     String create = "application create cart --no-encryption --prefix=" + prefix;
     admin(create).exits(0);
     write("cart,prdo/a").says("cart has no profile prdo");
-    write("cart,prdo/b").says("prdo of cart has keys, but no role or instance");
+    write("cart,prdo/b").says("prdo of cart has keys and no role or instance");
     show("cart", "--profile=prdo").says("the created profiles are prod, dev");
     write("cart,qa/a");
     write("cart,qa/b").omits("profile");
