@@ -147,7 +147,7 @@ public record UnknownProfiles(ApplicationDirectory directory) {
     boolean deliberate = false;
     for (Origin origin : Origin.values()) {
       for (ApplicationKeys one : asked) {
-        List<String> names = WorkMeter.part(() -> directory.profiles(one, origin));
+        List<String> names = WorkMeter.part(() -> withoutTypos(one, origin));
         if (names.contains(profile)) {
           return Optional.empty();
         }
@@ -174,24 +174,20 @@ public record UnknownProfiles(ApplicationDirectory directory) {
             + listed(known, meant));
   }
 
-  /**
-   * Returns a warning if a profile that has stored keys is probably a typo. That is so if no role,
-   * schema or running instance names the profile, and its name resembles one of the profiles with
-   * which the application was created.
-   */
-  private Optional<String> storedTypo(ApplicationKeys place, String profile) {
-    SortedSet<String> created = new TreeSet<>(directory.profiles(place, Origin.CREATION));
-    if (created.contains(profile)
-        || sharedOf(place).anyMatch(one -> directory.hasKey(one.layer(profile)))
-        || directory.users(place).known().stream()
-            .anyMatch(one -> directory.profiles(one, Origin.CREATION).contains(profile))) {
-      return Optional.empty();
+  /** Returns the profiles from one origin, except for probable typos in stored keys. */
+  private List<String> withoutTypos(ApplicationKeys place, Origin origin) {
+    List<String> names = directory.profiles(place, origin);
+    if (origin != Origin.KEYS) {
+      return names;
     }
-    return similar(profile, created)
-        .filter(
-            meant ->
-                Stream.of(Origin.PERMISSIONS, Origin.SCHEMAS, Origin.INSTANCES)
-                    .noneMatch(origin -> directory.profiles(place, origin).contains(profile)))
+    SortedSet<String> created = createdProfiles(place);
+    return names.stream().filter(name -> correction(place, name, created).isEmpty()).toList();
+  }
+
+  /** Returns a warning if a profile that has stored keys is probably a typo. */
+  private Optional<String> storedTypo(ApplicationKeys place, String profile) {
+    SortedSet<String> created = createdProfiles(place);
+    return correction(place, profile, created)
         .map(
             meant ->
                 "the profile %s of %s has keys and no role or instance; the created profiles are %s"
@@ -199,6 +195,31 @@ public record UnknownProfiles(ApplicationDirectory directory) {
                         shortened(profile),
                         shortened(place.application()),
                         listed(created, Optional.of(meant))));
+  }
+
+  private SortedSet<String> createdProfiles(ApplicationKeys place) {
+    return new TreeSet<>(directory.profiles(place, Origin.CREATION));
+  }
+
+  /**
+   * Returns the profile that was probably meant, if a profile that has stored keys is a typo. That
+   * is so if its name resembles one of the profiles with which the application was created, and
+   * nothing but the application's own keys names it.
+   */
+  private Optional<String> correction(
+      ApplicationKeys place, String profile, SortedSet<String> created) {
+    return created.contains(profile)
+        ? Optional.empty()
+        : similar(profile, created)
+            .filter(any -> !isNamedElsewhere(directory.resolve(place), profile));
+  }
+
+  private boolean isNamedElsewhere(ApplicationKeys place, String profile) {
+    return sharedOf(place).anyMatch(one -> directory.hasKey(one.layer(profile)))
+        || directory.users(place).known().stream()
+            .anyMatch(one -> directory.profiles(one, Origin.CREATION).contains(profile))
+        || Stream.of(Origin.PERMISSIONS, Origin.SCHEMAS, Origin.INSTANCES)
+            .anyMatch(origin -> directory.profiles(place, origin).contains(profile));
   }
 
   private static Stream<ApplicationKeys> sharedOf(ApplicationKeys place) {

@@ -102,6 +102,20 @@ class UnknownProfileTest extends GitOpsFixture {
   }
 
   @Test
+  void anEarlierTypoIsNotAKnownProfile() {
+    admin("application create desk --no-encryption --prefix=" + prefix).exits(0);
+    put("desk/mode", "open");
+    write("desk,prdo/a");
+    write("desk/%dve.a").says("desk has no profile dve");
+    write("desk,qa/a");
+    write("desk,prd/a").says("desk has no profile prd; the known profiles are prod, dev, qa");
+    show("desk", "--profile=dve").says("no profile dve; the known profiles are dev, prod, qa");
+    write("application,prdo/a").says("no known application has the profile prdo");
+    grant("desk-prdo", "desk", "instance", "prdo");
+    show("desk", "--profile=other").says("the known profiles are dev, prdo, prod, qa");
+  }
+
+  @Test
   void theHistoryLacksTheSharedProfilesThatDoNotReachTheApplication() {
     admin("config record-history " + prefix).exits(0);
     admin("application create till --no-encryption --prefix=" + prefix).exits(0);
