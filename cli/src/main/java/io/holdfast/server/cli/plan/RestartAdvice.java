@@ -96,7 +96,12 @@ public final class RestartAdvice {
    */
   public static Optional<String> afterWrite(Plan plan, String layer) {
     return finding(plan)
-        .map(text -> text + "restart the instances to apply this change: " + command(layer));
+        .map(
+            text ->
+                text
+                    + "restart the instances to apply this change. For those that have"
+                    + " holdfast.config.restart=exit, use "
+                    + command(layer));
   }
 
   private static Optional<String> planned(String layer, Supplier<Plan> plan) {

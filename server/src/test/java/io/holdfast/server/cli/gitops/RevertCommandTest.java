@@ -195,6 +195,7 @@ class RevertCommandTest extends GitOpsFixture {
     String revision = Long.toString(store.put("config/booth,prod/port", "81").revision());
     run(new ConfigCommand(), "rollback", "booth", revision, "--undo", ROOT)
         .exits(0)
+        .says("holdfast.config.restart=exit")
         .says("holdfast rollout restart --application booth --profile prod");
   }
 
