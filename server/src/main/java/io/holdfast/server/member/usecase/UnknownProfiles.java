@@ -158,10 +158,7 @@ public record UnknownProfiles(ApplicationDirectory directory) {
     Optional<String> meant = similar(profile, known);
     if (known.isEmpty()
         || !(always || deliberate || meant.isPresent())
-        || sharedOf(place)
-            .anyMatch(
-                one ->
-                    WorkMeter.part(() -> directory.profiles(one, Origin.KEYS)).contains(profile))) {
+        || isKnownFromSharedKeys(place, profile)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -172,6 +169,12 @@ public record UnknownProfiles(ApplicationDirectory directory) {
             + shortened(profile)
             + "; the known profiles are "
             + listed(known, meant));
+  }
+
+  private boolean isKnownFromSharedKeys(ApplicationKeys place, String profile) {
+    return sharedOf(place)
+            .anyMatch(one -> WorkMeter.part(() -> isNamedBy(one, profile, Origin.KEYS)))
+        && correction(place, profile, createdProfiles(place)).isEmpty();
   }
 
   /** Returns the profiles from one origin, except for probable typos in stored keys. */
@@ -204,22 +207,26 @@ public record UnknownProfiles(ApplicationDirectory directory) {
   /**
    * Returns the profile that was probably meant, if a profile that has stored keys is a typo. That
    * is so if its name resembles one of the profiles with which the application was created, and
-   * nothing but the application's own keys names it.
+   * nothing but keys names it.
    */
   private Optional<String> correction(
       ApplicationKeys place, String profile, SortedSet<String> created) {
     return created.contains(profile)
         ? Optional.empty()
-        : similar(profile, created)
-            .filter(any -> !isNamedElsewhere(directory.resolve(place), profile));
+        : similar(profile, created).filter(any -> !isIntended(directory.resolve(place), profile));
   }
 
-  private boolean isNamedElsewhere(ApplicationKeys place, String profile) {
-    return sharedOf(place).anyMatch(one -> directory.hasKey(one.layer(profile)))
+  private boolean isIntended(ApplicationKeys place, String profile) {
+    return sharedOf(place)
+            .filter(one -> directory.hasKey(one.layer(profile)))
+            .anyMatch(one -> isNamedBy(one, profile, Origin.CREATION, Origin.PERMISSIONS))
         || directory.users(place).known().stream()
-            .anyMatch(one -> directory.profiles(one, Origin.CREATION).contains(profile))
-        || Stream.of(Origin.PERMISSIONS, Origin.SCHEMAS, Origin.INSTANCES)
-            .anyMatch(origin -> directory.profiles(place, origin).contains(profile));
+            .anyMatch(one -> isNamedBy(one, profile, Origin.CREATION))
+        || isNamedBy(place, profile, Origin.PERMISSIONS, Origin.SCHEMAS, Origin.INSTANCES);
+  }
+
+  private boolean isNamedBy(ApplicationKeys place, String profile, Origin... origins) {
+    return Stream.of(origins).anyMatch(one -> directory.profiles(place, one).contains(profile));
   }
 
   private static Stream<ApplicationKeys> sharedOf(ApplicationKeys place) {

@@ -116,6 +116,28 @@ class UnknownProfileTest extends GitOpsFixture {
   }
 
   @Test
+  void aTypoInASharedLayerIsNotAKnownProfile() {
+    String options = " --no-encryption --prefix=" + prefix;
+    admin("application create db" + options).exits(0);
+    admin("application create stock --use=db" + options).exits(0);
+    put("stock/mode", "open");
+    put("db,rpod/a", "1");
+    put("db/%dve.a", "1");
+    put("application,prdo/a", "1");
+    put("application/%deev.a", "1");
+    for (String typo : List.of("rpod", "dve", "prdo", "deev")) {
+      show("stock", "--profile=" + typo).says("profile " + typo);
+    }
+    write("stock,rpod/a").says("profile rpod");
+    write("stock,prd/a").says("the known profiles are prod, dev").omits("rpod").omits("prdo");
+    write("db,prd/a").says("the known profiles are prod, dev").omits("rpod").omits("prdo");
+
+    admin("application create db --profiles=rpod" + options).exits(0);
+    put("application,eu/a", "1");
+    show("stock", "--profile=rpod,eu").omits("warning");
+  }
+
+  @Test
   void theHistoryLacksTheSharedProfilesThatDoNotReachTheApplication() {
     admin("config record-history " + prefix).exits(0);
     admin("application create till --no-encryption --prefix=" + prefix).exits(0);
