@@ -15,6 +15,7 @@ import io.holdfast.server.reserved.RecordKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -144,6 +145,8 @@ public record UnknownProfiles(ApplicationDirectory directory) {
             ? directory.reachedBy(Reach.of(List.of(place.target())))
             : List.of(place);
     SortedSet<String> known = new TreeSet<>();
+    SortedSet<String> created = new TreeSet<>();
+    Set<String> declared = new HashSet<>();
     boolean deliberate = false;
     for (Origin origin : Origin.values()) {
       for (ApplicationKeys one : asked) {
@@ -152,8 +155,18 @@ public record UnknownProfiles(ApplicationDirectory directory) {
           return Optional.empty();
         }
         known.addAll(names);
+        if (origin == Origin.CREATION) {
+          created.addAll(names);
+        }
+        if (origin != Origin.KEYS) {
+          declared.addAll(names);
+        }
         deliberate |= !names.isEmpty() && (origin == Origin.INSTANCES || directory.wasCreated(one));
       }
+    }
+    if (place.isReadByOthers()) {
+      // A shared layer need not have been created, so its readers' profiles reveal its typos.
+      known.removeIf(name -> !declared.contains(name) && similar(name, created).isPresent());
     }
     Optional<String> meant = similar(profile, known);
     if (known.isEmpty()

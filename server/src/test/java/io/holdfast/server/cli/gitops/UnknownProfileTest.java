@@ -131,6 +131,7 @@ class UnknownProfileTest extends GitOpsFixture {
     write("stock,rpod/a").says("profile rpod");
     write("stock,prd/a").says("the known profiles are prod, dev").omits("rpod").omits("prdo");
     write("db,prd/a").says("the known profiles are prod, dev").omits("rpod").omits("prdo");
+    write("application,prd/a").says("the known profiles are prod, dev").omits("prdo").omits("deev");
 
     admin("application create db --profiles=rpod" + options).exits(0);
     put("application,eu/a", "1");
