@@ -66,7 +66,7 @@ def open_watch(kind):
     connection.settimeout(60)
     connection.connect(("127.0.0.1", port))
     if kind == "event stream":
-        connection.sendall(b"GET /api/v1/watch?prefix= HTTP/1.1\r\nHost: x\r\n\r\n")
+        connection.sendall(b"GET /api/v1/watch?prefix= HTTP/1.1\r\nHost: localhost\r\n\r\n")
     elif kind == "JSON":
         connection.sendall(b"POST /v3/watch HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n" % len(everything) + everything)
     else:

@@ -77,6 +77,7 @@ final class ClientPort implements AutoCloseable {
     if (departed) {
       return;
     }
+    process.tls().clients().ifPresent(rest::acceptNamesOf);
     rest.open(served);
     try {
       listen(process.options(), Optional.of(process.httpServer()));

@@ -403,8 +403,20 @@ public final class ServerOptionsReader {
       }
       origins.add(AccessControl.normal(origin));
     }
-    return new AccessControl(
-        origins, Set.copyOf(values.words(Flags.HOST_WHITELIST)), publicOrigins());
+    Set<String> publicOrigins = publicOrigins();
+    Set<String> hosts = new LinkedHashSet<>(values.words(Flags.HOST_WHITELIST));
+    for (String origin : publicOrigins) {
+      hosts.add(origin.substring(origin.indexOf("://") + 3, origin.lastIndexOf(':')));
+    }
+    Stream.of(
+            Flags.LISTEN_CLIENT_URLS,
+            Flags.LISTEN_CLIENT_HTTP_URLS,
+            Flags.ADVERTISE_CLIENT_URLS,
+            Flags.LISTEN_PEER_URLS,
+            Flags.INITIAL_ADVERTISE_PEER_URLS)
+        .flatMap(flag -> values.urls(flag).stream())
+        .forEach(url -> hosts.add(url.host()));
+    return new AccessControl(origins, hosts, publicOrigins);
   }
 
   private Set<String> publicOrigins() {

@@ -8,17 +8,18 @@ import io.vertx.core.net.HostAndPort;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.net.URI;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Which pages may call the HTTP side of the client port from browsers, and under which names it may
- * be called at all: {@code --cors} and {@code --host-whitelist}, with etcd's answers. Comes before
- * every other route.
+ * be called: {@code --cors} and {@code --host-whitelist}. Comes before every other route.
  *
  * @param origins such as {@code https://console.example}; one star for all
- * @param hosts names and addresses without a port; one star for all
+ * @param hosts the names in the member's URLs and in {@code --host-whitelist}; one star for all
  * @param publicOrigins the member's own origins behind a reverse proxy: {@code --public-urls}
  */
 public record AccessControl(Set<String> origins, Set<String> hosts, Set<String> publicOrigins) {
@@ -38,20 +39,23 @@ public record AccessControl(Set<String> origins, Set<String> hosts, Set<String> 
           + " holdfast-ignored-fields, holdfast-lease, holdfast-mod-revision, holdfast-revision,"
           + " holdfast-version, holdfast-note";
 
-  /** Everybody, everywhere: etcd's default. */
-  public static final AccessControl OPEN = new AccessControl(Set.of(ALL), Set.of(ALL), Set.of());
-
   public AccessControl {
     origins = Set.copyOf(origins);
     hosts = Set.copyOf(hosts);
     publicOrigins = Set.copyOf(publicOrigins);
   }
 
-  public void addTo(Router router) {
-    router.route().order(FIRST).handler(this::check);
+  /**
+   * Adds the checks before all other routes.
+   *
+   * @param alsoAccepted whether the running member accepts a name that is not among {@link #hosts}
+   */
+  public void addTo(Router router, Predicate<String> alsoAccepted) {
+    HostCheck hostCheck = new HostCheck(hosts, alsoAccepted);
+    router.route().order(FIRST).handler(call -> check(call, hostCheck));
   }
 
-  private void check(RoutingContext call) {
+  private void check(RoutingContext call, HostCheck hostCheck) {
     HttpServerRequest request = call.request();
     HttpServerResponse response = call.response();
     if (request.headers().getAll(HttpHeaders.HOST).size() > 1) {
@@ -59,16 +63,16 @@ public record AccessControl(Set<String> origins, Set<String> hosts, Set<String> 
       call.fail(400);
       return;
     }
-    String host = request.authority() == null ? "" : request.authority().host();
-    if (!hosts.contains(ALL) && !hosts.contains(host)) {
-      response
-          .setStatusCode(STATUS_MISDIRECTED)
-          .putHeader("Content-Type", "text/plain; charset=utf-8")
-          .putHeader("X-Content-Type-Options", "nosniff")
-          .end(
-              "The request's Host header is not on this member's allowlist, which protects against"
-                  + " DNS rebinding.\n"
-                  + "To allow this host, add it to --host-whitelist.\n");
+    Optional<String> refused = hostCheck.refusedHost(request);
+    if (refused.isPresent()) {
+      PlainText.send(
+          request,
+          STATUS_MISDIRECTED,
+          "This member allows access without authentication, so it accepts only its own host"
+              + " names, which protects against DNS rebinding.\n"
+              + "To allow this name, start the member with --host-whitelist="
+              + refused.get()
+              + "\n");
       return;
     }
     String origin = request.getHeader("Origin");

@@ -121,6 +121,11 @@ public final class TlsMaterial {
     return newest().validity().end();
   }
 
+  /** Whether the certificate that this port presents is valid for a host. */
+  public boolean covers(String host) {
+    return new CertificateNames(newest().files().own().chain().get(0)).covers(host);
+  }
+
   /** The certificates that this member presents, and the CA that it trusts. */
   public List<LoadedCertificate> certificates() {
     return newest().certificates();

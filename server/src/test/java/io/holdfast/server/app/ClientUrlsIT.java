@@ -83,11 +83,15 @@ class ClientUrlsIT {
             folder,
             port,
             "--cors=https://console.example:443",
-            "--host-whitelist=localhost",
+            "--host-whitelist=store.example",
             "--enable-grpc-gateway=false")) {
       server.awaitReady();
-      for (String path : List.of("/health", "/metrics", "/q/health/ready", "/api/v1/keys")) {
-        assertEquals(421, get(port, path).statusCode(), path);
+      for (String path : List.of("/api/v1/keys", "/api/v1/config-server/a/b", "/console/")) {
+        assertEquals(421, HostNamesTest.status(port, "GET " + path, "page.example"), path);
+        assertEquals(200, HostNamesTest.status(port, "GET " + path, "store.example"), path);
+      }
+      for (String path : List.of("/health", "/metrics", "/q/health/live")) {
+        assertEquals(200, HostNamesTest.status(port, "GET " + path, "page.example"), path);
       }
       HttpResponse<String> health =
           http.send(

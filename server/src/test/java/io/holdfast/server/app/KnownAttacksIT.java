@@ -288,7 +288,7 @@ class KnownAttacksIT {
           out.write(
               RawHttp2.ascii(
                   call
-                      + " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n6\r\n{\"a\":\"\r\n"));
+                      + " HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n6\r\n{\"a\":\"\r\n"));
           assertThrows(
               SocketException.class, () -> repeat(8_192, number -> out.write(chunk)), call);
         }

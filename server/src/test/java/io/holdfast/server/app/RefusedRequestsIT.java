@@ -26,15 +26,15 @@ class RefusedRequestsIT {
     int port = PackagedServer.freePort();
     try (PackagedServer server = PackagedServer.runMember(folder, port)) {
       server.awaitReady();
-      String escape = ask(port, "GET /api/v1/keys/%zz HTTP/1.1\r\nHost: a\r\n");
+      String escape = ask(port, "GET /api/v1/keys/%zz HTTP/1.1\r\nHost: localhost\r\n");
       assertTrue(escape.startsWith("HTTP/1.1 400 "), escape);
       assertTrue(escape.contains("urn:holdfast:problem:invalid-encoding"), escape);
       String host = ask(port, "GET /version HTTP/1.1\r\nHost: a b\r\n");
       assertTrue(
           host.startsWith("HTTP/1.1 400 ") && host.endsWith("\r\n\r\n400 Bad Request\n"), host);
-      String hosts = ask(port, "GET /version HTTP/1.1\r\nHost: a\r\nHost: b\r\n");
+      String hosts = ask(port, "GET /version HTTP/1.1\r\nHost: localhost\r\nHost: b\r\n");
       assertTrue(hosts.startsWith("HTTP/1.1 400 "), hosts);
-      String nowhere = ask(port, "GET /v3/none HTTP/1.1\r\nHost: a\r\n");
+      String nowhere = ask(port, "GET /v3/none HTTP/1.1\r\nHost: localhost\r\n");
       assertTrue(
           nowhere.endsWith("{\"error\":\"Not Found\",\"code\":5,\"message\":\"Not Found\"}"),
           nowhere);

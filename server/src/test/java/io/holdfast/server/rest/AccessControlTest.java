@@ -36,12 +36,12 @@ class AccessControlTest {
   @BeforeAll
   static void start() throws Exception {
     vertx = Vertx.vertx();
-    open = listen(AccessControl.OPEN);
+    open = listen(new AccessControl(Set.of("*"), Set.of("*"), Set.of()));
     guarded =
         listen(
             new AccessControl(
                 Set.of("https://console.example:443", "http://good.example:8080"),
-                Set.of("ok.example", "127.0.0.1"),
+                Set.of("ok.example"),
                 Set.of()));
   }
 
@@ -50,7 +50,7 @@ class AccessControlTest {
     router.route("/page").handler(call -> call.response().end("page"));
     new RestApi(1024).addTo(router);
     // Added last, and comes first all the same.
-    access.addTo(router);
+    access.addTo(router, host -> false);
     HttpServer server =
         vertx
             .createHttpServer()
@@ -68,7 +68,7 @@ class AccessControlTest {
   }
 
   @Test
-  void byDefaultEveryPageMayCall() throws IOException {
+  void theStarLetsEveryPageCall() throws IOException {
     for (String origin : new String[] {NO_ORIGIN, "https://anywhere.example"}) {
       String answer = ask(open, "POST", "evil.example", origin);
       assertTrue(answer.startsWith("HTTP/1.1 200 "), answer);
@@ -157,7 +157,6 @@ class AccessControlTest {
   }
 
   private static HttpProbe browser(int port) throws IOException {
-    // By address, since the name localhost is not among the allowed hosts.
     InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
     return new HttpProbe(new InetSocketAddress(loopback, port));
   }
@@ -206,8 +205,8 @@ class AccessControlTest {
     "ok.example, 200",
     "ok.example:99, 200",
     "127.0.0.1:2379, 200",
-    "OK.example, 421",
-    "localhost, 421",
+    "OK.example, 200",
+    "localhost, 200",
     "evil.example, 421",
     "ok.example.evil.example, 421"
   })

@@ -110,14 +110,15 @@ class RawRequestsTest {
   @Test
   void aClientThatAsksBeforeItSendsIsToldToGoOn() throws Exception {
     for (String line : new String[] {"POST /v3/kv/range", "PUT /api/v1/keys/asked"}) {
-      String header = "\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: ";
+      String header = "\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: ";
       try (Raw raw = new Raw(line + " HTTP/1.1" + header + RANGE.length() + "\r\n\r\n")) {
         assertEquals("HTTP/1.1 100 Continue\r\n\r\n", raw.upTo("\r\n\r\n"));
         raw.send(RANGE);
         assertTrue(raw.upTo("\r\n").startsWith("HTTP/1.1 20"));
       }
     }
-    String refused = "PUT /api/v1/keys/asked HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\n";
+    String refused =
+        "PUT /api/v1/keys/asked HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n";
     assertTrue(
         answer(refused + "Content-Length: 999999999\r\n\r\n", "\r\n").startsWith("HTTP/1.1 413"));
   }
@@ -149,7 +150,8 @@ class RawRequestsTest {
 
   @Test
   void anAddressMayNameItsHost() throws Exception {
-    String request = "GET http://a/api/v1/keys?prefix=none HTTP/1.1\r\nHost: a\r\n\r\n";
+    String request =
+        "GET http://localhost/api/v1/keys?prefix=none HTTP/1.1\r\nHost: localhost\r\n\r\n";
     assertTrue(answer(request, "}").startsWith("HTTP/1.1 200"));
   }
 
@@ -164,7 +166,7 @@ class RawRequestsTest {
   void anUpgradeToHttp2IsPassedOver() throws Exception {
     String answer =
         answer(
-            "GET /version HTTP/1.1\r\nHost: a\r\nConnection: Upgrade, HTTP2-Settings\r\n"
+            "GET /version HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade, HTTP2-Settings\r\n"
                 + "Upgrade: h2c\r\nHTTP2-Settings: AAMAAABkAARAAAAAAAIAAAAA\r\n\r\n",
             "\r\n");
     assertFalse(answer.contains("101"), answer);

@@ -123,14 +123,17 @@ class SlowReadersTest {
 
   @Test
   void eventStreamsKeepLittle() throws Exception {
-    keepsLittle("GET /api/v1/watch?prefix= HTTP/1.1\r\nHost: a\r\n\r\n", new byte[0], false);
+    keepsLittle(
+        "GET /api/v1/watch?prefix= HTTP/1.1\r\nHost: localhost\r\n\r\n", new byte[0], false);
   }
 
   @Test
   void streamsOfJsonKeepLittle() throws Exception {
     String create = everything();
     keepsLittle(
-        "POST /v3/watch HTTP/1.1\r\nHost: a\r\nContent-Length: " + create.length() + "\r\n\r\n",
+        "POST /v3/watch HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
+            + create.length()
+            + "\r\n\r\n",
         create.getBytes(StandardCharsets.US_ASCII),
         true);
   }
@@ -143,7 +146,7 @@ class SlowReadersTest {
     frame.writeBytes(new byte[] {(byte) 0x81, (byte) (0x80 | create.length()), 0, 0, 0, 0});
     frame.writeBytes(create.getBytes(StandardCharsets.US_ASCII));
     keepsLittle(
-        "GET /v3/watch HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
+        "GET /v3/watch HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
             + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: MDEyMzQ1Njc4OWFiY2RlZg==\r\n\r\n",
         frame.toByteArray(),
         true);

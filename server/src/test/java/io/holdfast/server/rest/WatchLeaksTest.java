@@ -70,7 +70,7 @@ class WatchLeaksTest {
       socket
           .getOutputStream()
           .write(
-              "GET /api/v1/watch?key=k HTTP/1.1\r\nHost: a\r\n\r\n"
+              "GET /api/v1/watch?key=k HTTP/1.1\r\nHost: localhost\r\n\r\n"
                   .getBytes(StandardCharsets.US_ASCII));
       return new BufferedReader(
               new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII))

@@ -2,6 +2,7 @@ package io.holdfast.server.cli.access;
 
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.reserved.CommandHeader;
 import io.netty.handler.ssl.JdkSslContext;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -140,6 +141,7 @@ public final class MemberHttpClient {
   private HttpRequest.Builder request(Endpoint endpoint, String path) {
     String scheme = access.secure() ? "https://" : "http://";
     return HttpRequest.newBuilder(URI.create(scheme + endpoint + path))
+        .header(CommandHeader.NAME, "true")
         .timeout(access.commandTimeout());
   }
 

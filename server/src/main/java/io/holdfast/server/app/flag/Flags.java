@@ -428,9 +428,9 @@ public final class Flags {
           Group.SECURITY,
           "host-whitelist",
           new FlagType.Text("host,..."),
-          "*",
-          "Host names and addresses, without port, accepted in the Host header of HTTP"
-              + " requests. * allows all.");
+          "",
+          "Host names, without port, that HTTP requests may use besides the member's own while it"
+              + " allows access without authentication. * allows all.");
   public static final Flag ENABLE_GRPC_GATEWAY =
       used(
           Group.MEMBER,

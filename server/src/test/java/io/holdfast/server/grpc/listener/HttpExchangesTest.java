@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("quarkus")
 @Timeout(120)
 class HttpExchangesTest {
-  private static final String HEALTH = "GET /health HTTP/1.1\r\nHost: a\r\n\r\n";
+  private static final String HEALTH = "GET /health HTTP/1.1\r\nHost: localhost\r\n\r\n";
   private static final String LOCK = "{\"name\":\"bA==\"}";
 
   @TempDir static Path directory;
@@ -77,7 +77,7 @@ class HttpExchangesTest {
   private static String post(String path, String body) {
     return "POST "
         + path
-        + " HTTP/1.1\r\nHost: a\r\nContent-Length: "
+        + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: "
         + body.length()
         + "\r\n\r\n"
         + body;
@@ -135,7 +135,7 @@ class HttpExchangesTest {
           connect(
               member,
               post("/api/v1/parse", "a: 1")
-                  + "GET /api/v1/keys/left HTTP/1.1\r\nHost: a\r\n\r\n")) {
+                  + "GET /api/v1/keys/left HTTP/1.1\r\nHost: localhost\r\n\r\n")) {
         waiting.shutdownOutput();
         String start = upTo(waiting, "HT");
         release.complete(true);
@@ -172,7 +172,7 @@ class HttpExchangesTest {
       List<Socket> clients =
           List.of(
               connect(member, post("/v3/lock/lock", LOCK)),
-              connect(member, "GET /api/v1/watch?key=k HTTP/1.1\r\nHost: a\r\n\r\n"),
+              connect(member, "GET /api/v1/watch?key=k HTTP/1.1\r\nHost: localhost\r\n\r\n"),
               connect(member, post("/v3/watch", "{\"create_request\":{\"key\":\"aw==\"}}")));
       upTo(clients.get(1), "event: progress");
       upTo(clients.get(2), "\"created\":true");
@@ -191,7 +191,7 @@ class HttpExchangesTest {
         Socket idle = connect(departing, HEALTH);
         Socket holder = connect(departing, post("/v3/lock/lock", LOCK));
         Socket watching =
-            connect(departing, "GET /api/v1/watch?key=k HTTP/1.1\r\nHost: a\r\n\r\n")) {
+            connect(departing, "GET /api/v1/watch?key=k HTTP/1.1\r\nHost: localhost\r\n\r\n")) {
       upTo(idle, "}");
       upTo(holder, "}");
       upTo(watching, "event: progress");

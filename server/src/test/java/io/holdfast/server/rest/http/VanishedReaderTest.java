@@ -110,7 +110,7 @@ class VanishedReaderTest {
         socket
             .getOutputStream()
             .write(
-                "GET /api/v1/watch?prefix= HTTP/1.1\r\nHost: a\r\nLast-Event-ID: 1\r\nVanishes: 1\r\n\r\n"
+                "GET /api/v1/watch?prefix= HTTP/1.1\r\nHost: localhost\r\nLast-Event-ID: 1\r\nVanishes: 1\r\n\r\n"
                     .getBytes(StandardCharsets.US_ASCII));
         calls.asked.get(60, TimeUnit.SECONDS);
       }

@@ -459,7 +459,7 @@ class ApiV1Test {
       socket
           .getOutputStream()
           .write(
-              "PUT /api/v1/keys/big HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"
+              "PUT /api/v1/keys/big HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
                   .getBytes(StandardCharsets.US_ASCII));
       byte[] chunk =
           ("10000\r\n" + "x".repeat(0x10000) + "\r\n").getBytes(StandardCharsets.US_ASCII);
@@ -499,7 +499,7 @@ class ApiV1Test {
       socket
           .getOutputStream()
           .write(
-              (requestLine + "\r\nHost: a\r\nConnection: close\r\n\r\n")
+              (requestLine + "\r\nHost: localhost\r\nConnection: close\r\n\r\n")
                   .getBytes(StandardCharsets.US_ASCII));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }

@@ -77,7 +77,7 @@ class UnchangedRequestsTest {
     try (Socket socket = new Socket(member.address().getAddress(), member.address().getPort())) {
       socket.setSoTimeout(20_000);
       String head =
-          "PUT /api/v1/keys/large HTTP/1.1\r\nHost: a\r\nContent-Length: 12000000\r\nExpect: 100-continue\r\n\r\n";
+          "PUT /api/v1/keys/large HTTP/1.1\r\nHost: localhost\r\nContent-Length: 12000000\r\nExpect: 100-continue\r\n\r\n";
       socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
       String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
       assertTrue(response.startsWith("HTTP/1.1 413") && response.endsWith("}"), response);
@@ -109,7 +109,8 @@ class UnchangedRequestsTest {
   @Test
   void aVeryLargeBodyIsRejectedWithAReason() throws Exception {
     try (Socket socket = new Socket(member.address().getAddress(), member.address().getPort())) {
-      String head = "PUT /api/v1/keys/k HTTP/1.1\r\nHost: a\r\nContent-Length: 30000000\r\n\r\n";
+      String head =
+          "PUT /api/v1/keys/k HTTP/1.1\r\nHost: localhost\r\nContent-Length: 30000000\r\n\r\n";
       socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
       socket.shutdownOutput();
       String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
