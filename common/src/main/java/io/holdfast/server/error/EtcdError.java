@@ -142,11 +142,6 @@ public enum EtcdError {
       StatusCode.FAILED_PRECONDITION,
       "holdfast: the role etcd-cluster is reserved for members, which get it through"
           + " their certificates; it cannot be granted"),
-  /** A member of an earlier release would stop at such a command, or judge it otherwise. */
-  UPGRADE_ALL_MEMBERS(
-      StatusCode.FAILED_PRECONDITION,
-      "holdfast: a member still runs an earlier release, which does not support this"
-          + " feature: upgrade all members first"),
   /** This and the next four have no counterparts in etcd, which has no schemas. */
   SCHEMA_VIOLATION(StatusCode.INVALID_ARGUMENT, "holdfast: schema violation"),
   INVALID_SCHEMA(StatusCode.INVALID_ARGUMENT, "holdfast: invalid schema"),

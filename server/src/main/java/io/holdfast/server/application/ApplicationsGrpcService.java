@@ -23,7 +23,6 @@ import io.holdfast.api.holdfastpb.PropertiesResponse;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -121,18 +120,11 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
       return unlessPreview(call.who, given.getPreview(), invalid, List.of())
           .thenApply(done -> ApplicationCreateResponse.newBuilder().addAllFindings(invalid.all()));
     }
-    CompletionStage<Void> supported =
-        given.getSharedLayersCount() == 0
-            ? CompletableFuture.completedStage(null)
-            : context.replica().commands().require(Feature.SHARED_LAYERS);
-    return supported
-        .thenCompose(
-            any ->
-                readWithMembers(
-                    call,
-                    (store, members) ->
-                        new Creation(context, valid.get().orRecordedUses(store), call.caller())
-                            .plan(store, members)))
+    return readWithMembers(
+            call,
+            (store, members) ->
+                new Creation(context, valid.get().orRecordedUses(store), call.caller())
+                    .plan(store, members))
         .thenCompose(
             creation ->
                 steps

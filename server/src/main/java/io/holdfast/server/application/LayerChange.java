@@ -3,7 +3,6 @@ package io.holdfast.server.application;
 import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Compare;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -126,11 +125,7 @@ final class LayerChange {
       Requester who,
       boolean preview,
       Function<StoreView, Planned<T>> planner) {
-    return context
-        .replica()
-        .commands()
-        .require(Feature.SHARED_LAYERS)
-        .thenCompose(supported -> attempt(context, who, preview, planner, ATTEMPTS_MAX));
+    return attempt(context, who, preview, planner, ATTEMPTS_MAX);
   }
 
   private static <T> CompletionStage<T> attempt(

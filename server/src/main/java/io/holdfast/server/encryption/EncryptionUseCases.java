@@ -2,7 +2,6 @@ package io.holdfast.server.encryption;
 
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.crypto.EncryptionRules;
@@ -108,14 +107,9 @@ public final class EncryptionUseCases {
     return changes.make(caller, new Command.OrderedRewrite(versions));
   }
 
-  /**
-   * Fails unless all members support encrypting an application, and have the first of this member's
-   * configured encryption keys.
-   */
+  /** Fails unless all members have the first of this member's configured encryption keys. */
   CompletionStage<Void> checkMembers() {
-    return firstKey()
-        .thenCompose(keyId -> changes.commands().require(Feature.SECRETS).thenApply(all -> keyId))
-        .thenCompose(this::knownToAll);
+    return firstKey().thenCompose(this::knownToAll);
   }
 
   private CompletionStage<Response<Void>> checkAndChange(
@@ -127,10 +121,6 @@ public final class EncryptionUseCases {
     }
     CompletionStage<Response<Void>> change =
         firstKey()
-            // Check that all members support encryption before checking that they have the key. A
-            // member of an old release fails both checks, and the error should ask for an upgrade.
-            .thenCompose(
-                keyId -> changes.commands().require(Feature.ENCRYPTION).thenApply(all -> keyId))
             .thenCompose(
                 keyId ->
                     knownToAll(keyId)

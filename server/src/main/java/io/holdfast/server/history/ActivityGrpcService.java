@@ -4,7 +4,6 @@ import io.grpc.stub.StreamObserver;
 import io.holdfast.api.holdfastpb.ActivityGrpc;
 import io.holdfast.api.holdfastpb.ActivityRequest;
 import io.holdfast.api.holdfastpb.ActivityResponse;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.grpc.Answers;
 import io.holdfast.server.history.ActivityPosition.PageToken;
 import io.holdfast.server.input.Quantity;
@@ -34,7 +33,6 @@ final class ActivityGrpcService extends ActivityGrpc.ActivityImplBase {
           PageToken start = startOf(request);
           RolloutActivity rollouts = context.useCases().extensions().get(RolloutActivity.class);
           return history.read(
-              context.replica().commands().require(Feature.HISTORY),
               reader ->
                   new ActivityPage(reader, rollouts, start, limit, request.getReveal()).read());
         },

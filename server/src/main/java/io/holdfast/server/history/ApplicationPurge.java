@@ -3,8 +3,6 @@ package io.holdfast.server.history;
 import io.holdfast.api.holdfastpb.HistoryPurgeReport;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.Feature;
-import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.apply.PermissionGate;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.Causes;
@@ -101,7 +99,7 @@ final class ApplicationPurge {
     } catch (StoreException refusal) {
       return CompletableFuture.failedStage(refusal);
     }
-    return commands.require(Feature.HISTORY);
+    return CompletableFuture.completedStage(null);
   }
 
   private CompletionStage<Void> removeRecords() {
@@ -183,12 +181,6 @@ final class ApplicationPurge {
           "member "
               + Long.toHexString(id)
               + " has not confirmed the purge; it has the earlier values until it has caught up");
-    }
-    if (!member.applier().members().featureLevel().includes(FeatureLevel.SECRETS)) {
-      report.addRemaining(
-          "the cluster is below feature level 7: a backup from a member of an earlier release has"
-              + " the earlier values until that member has finished compacting; upgrade all"
-              + " members");
     }
     String scheduled =
         member

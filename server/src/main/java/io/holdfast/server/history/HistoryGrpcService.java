@@ -15,7 +15,6 @@ import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Command.HistoryChange.Action;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.grpc.Answers;
 import io.holdfast.server.grpc.Credential;
@@ -30,7 +29,6 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.undo.RecordedLayers;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -58,7 +56,6 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
         () -> {
           Scope scope = scope(request.getScope());
           return read(
-              commands.require(Feature.HISTORY),
               reader -> new Listing(reader, scope, request.getReveal()).page(before, limit));
         },
         (header, page) -> page.setHeader(header).build());
@@ -74,7 +71,6 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
             throw invalid("the revision must be at least 1");
           }
           return read(
-              CompletableFuture.completedStage(null),
               reader ->
                   request.getUndo()
                       ? Restoration.undo(
@@ -93,27 +89,21 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
         (header, plan) -> plan.setHeader(header).build());
   }
 
-  /**
-   * Runs {@code work} with a history reader for the caller of the current gRPC call, once {@code
-   * ready} has completed.
-   */
-  <T> CompletionStage<Response<T>> read(
-      CompletionStage<Void> ready, Function<HistoryReader, T> work) {
+  /** Runs {@code work} with a history reader for the caller of the current gRPC call. */
+  <T> CompletionStage<Response<T>> read(Function<HistoryReader, T> work) {
     Caller caller = Credential.current().caller();
     Optional<ResponseMemory> memory = CallMemory.ofResponse();
 
-    return ready.thenCompose(
-        done ->
-            context
-                .replica()
-                .clientWork()
-                .respond(
-                    caller,
-                    memory,
-                    store ->
-                        new Response<>(
-                            member.header(store.revision()),
-                            work.apply(new HistoryReader(context, store, caller)))));
+    return context
+        .replica()
+        .clientWork()
+        .respond(
+            caller,
+            memory,
+            store ->
+                new Response<>(
+                    member.header(store.revision()),
+                    work.apply(new HistoryReader(context, store, caller))));
   }
 
   @Override

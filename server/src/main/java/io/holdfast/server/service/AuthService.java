@@ -147,10 +147,7 @@ public interface AuthService {
   /** What a role has beside its permissions. Everybody may ask about the roles they have. */
   CompletionStage<Response<RoleExtension>> roleExtension(Caller caller, String name);
 
-  /**
-   * Gives a role all that another one has. ROLE_INCLUDES_ITSELF, ROLES_NESTED_TOO_DEEP;
-   * UPGRADE_ALL_MEMBERS, as those below.
-   */
+  /** Gives a role all that another one has. ROLE_INCLUDES_ITSELF, ROLES_NESTED_TOO_DEEP. */
   CompletionStage<Response<Void>> roleInclude(Caller caller, String role, String included);
 
   /** ROLE_IS_NOT_INCLUDED. */

@@ -26,9 +26,6 @@ public enum WritePhase {
    * {@link Exemption} skips this.
    */
   APPROVED_EFFECTS,
-  /**
-   * Checks that all members support the command, and that this one has memory and disk space for
-   * it.
-   */
+  /** Checks that this member has memory and disk space for the command. */
   CAPACITY
 }

@@ -83,11 +83,11 @@ final class PeerVersions {
   synchronized String refusal(long memberId) {
     return "member "
         + Long.toHexString(memberId)
-        + " runs a release without "
-        + required.features()
-        + ", and the cluster is at feature level "
+        + " runs a release below the cluster's feature level "
         + required.number()
-        + ": upgrade that member";
+        + (required == FeatureLevel.FLOOR
+            ? ", which has no rolling upgrade: stop all members that run it, and start them with this release"
+            : ": upgrade that member");
   }
 
   private void findTooOld() {

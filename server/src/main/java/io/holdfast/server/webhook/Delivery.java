@@ -4,7 +4,6 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.input.WebhookProgress;
@@ -130,7 +129,7 @@ final class Delivery {
     } catch (RuntimeException failure) {
       Dispatcher.warn(failure);
       batch.clear();
-      schedule.failed(new Failure(Failure.Kind.UNREACHABLE, UNREADABLE), now(), false);
+      schedule.failed(new Failure(Failure.Kind.UNREACHABLE, UNREADABLE), now());
     }
     publish();
     if (!waiting) {
@@ -194,9 +193,7 @@ final class Delivery {
 
   private void attempted(Candidate next, Message.Reference message, Optional<Failure> failure) {
     retriesFirst = true;
-    boolean mayStore =
-        member.applier().members().featureLevel().includes(Feature.WEBHOOK_OPTIONS.level());
-    if (failure.isEmpty() || schedule.nextFailed(message, failure.get(), now(), mayStore)) {
+    if (failure.isEmpty() || schedule.nextFailed(message, failure.get(), now())) {
       schedule.pass(next.revision(), next.subject());
     } else {
       batch.clear();

@@ -1,6 +1,5 @@
 package io.holdfast.server.webhook;
 
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.Webhook;
@@ -71,7 +70,6 @@ final class Dispatcher implements Duty {
 
   private List<KeyValue> definitions() {
     return member.node().status().isLeader()
-            && member.applier().members().featureLevel().includes(Feature.WEBHOOKS.level())
         ? member.store().inspect(DEFINITIONS, bytes -> {}).keyValues()
         : List.of();
   }

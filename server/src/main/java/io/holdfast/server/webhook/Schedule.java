@@ -139,7 +139,7 @@ final class Schedule {
   }
 
   void retryFailed(Retry retry, Failure failure, long now) {
-    failed(failure, now, true);
+    failed(failure, now);
     if (failure.kind() == Kind.GONE) {
       return;
     }
@@ -158,20 +158,17 @@ final class Schedule {
    * Handles a failed delivery of the next new message. Returns true if later messages may follow,
    * because this one is now queued for a retry or dropped. Otherwise it is sent again after a
    * pause.
-   *
-   * @param mayStore whether all members support a stored list of retries
    */
-  boolean nextFailed(Message.Reference message, Failure failure, long now, boolean mayStore) {
-    failed(failure, now, mayStore);
+  boolean nextFailed(Message.Reference message, Failure failure, long now) {
+    failed(failure, now);
     if (failure.kind() == Kind.GONE) {
       return false;
     }
-    if (mayStore && failure.kind() != Kind.UNREACHABLE && makeRoom(failure)) {
+    if (failure.kind() != Kind.UNREACHABLE && makeRoom(failure)) {
       waiting.add(new Retry(message.revision(), message.digest(), 1, now, now + delay(1, failure)));
       return true;
     }
-    if (mayStore
-        && failuresInARow >= FAILURES_BEFORE_EXPIRY
+    if (failuresInARow >= FAILURES_BEFORE_EXPIRY
         && now - Math.max(sinceMillis, message.timeMillis()) > HELD_MILLIS_MAX) {
       dropped++;
       notBeforeMillis = 0;
@@ -188,9 +185,8 @@ final class Schedule {
    * it.
    *
    * @param now the current time in milliseconds
-   * @param mayStore whether all members support storing failure state, such as retries and pauses
    */
-  void failed(Failure failure, long now, boolean mayStore) {
+  void failed(Failure failure, long now) {
     sinceMillis = error.isEmpty() ? now : sinceMillis;
     error = failure.cause();
     cause = failure.cause();
@@ -199,7 +195,7 @@ final class Schedule {
     if (failure.kind() == Kind.UNREACHABLE) {
       notBeforeMillis =
           now + backoff(RECONNECT_MILLIS_MIN, 2, failuresInARow, RECONNECT_MILLIS_MAX);
-    } else if (failure.kind() == Kind.OVERLOADED && mayStore) {
+    } else if (failure.kind() == Kind.OVERLOADED) {
       pausedUntilMillis = now + pause(failure);
     }
   }

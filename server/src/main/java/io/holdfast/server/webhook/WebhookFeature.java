@@ -2,7 +2,6 @@ package io.holdfast.server.webhook;
 
 import com.google.common.collect.Iterables;
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
@@ -16,7 +15,6 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.service.WritePhase;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Guards the keys of webhooks, and lets the leader deliver their messages. */
@@ -36,11 +34,7 @@ public final class WebhookFeature implements ServerFeature {
           // write. Checking caller() would not do: when a rollout writes a draft's changes,
           // caller() has the root role added.
           checkRoot(context, write.requester().viewer());
-          return context
-              .replica()
-              .commands()
-              .require(needsOptions(operation) ? Feature.WEBHOOK_OPTIONS : Feature.WEBHOOKS)
-              .thenCompose(supported -> next.proceed(write));
+          return next.proceed(write);
         });
     Dispatcher dispatcher = new Dispatcher(context);
     context.add(
@@ -67,18 +61,6 @@ public final class WebhookFeature implements ServerFeature {
         "holdfast_webhook_dropped_messages_total",
         "The messages of a webhook that were given up since it was last set.",
         one -> (double) one.progress().failures().dropped());
-  }
-
-  private static boolean needsOptions(Operation operation) {
-    if (operation instanceof Command.Txn txn) {
-      return Iterables.any(
-          Iterables.concat(txn.success(), txn.failure()), WebhookFeature::needsOptions);
-    }
-    return operation instanceof Command.Put put
-        && KEYS.contains(put.key())
-        && Webhook.decode(new String(put.value(), StandardCharsets.UTF_8))
-            .filter(Webhook::needsLevel10)
-            .isPresent();
   }
 
   private static void checkRoot(FeatureContext context, Caller caller) {

@@ -13,7 +13,6 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -31,22 +30,14 @@ final class Environments {
     return new MachineEnvironment(PeerSecurity.plaintext()) {
       @Override
       public Peers peers(PeerTransportConfig config, SnapshotStore snapshots) {
-        Peers real =
-            super.peers(
-                PeerTransportConfig.plaintext(
-                    config.clusterId(),
-                    config.memberId(),
-                    config.listenAddresses(),
-                    config.advertisedUrls(),
-                    level.mark("3.6.0")),
-                snapshots);
-        // Such a release records no level.
-        return proxy(
-            Peers.class,
-            (peers, method, arguments) ->
-                method.getName().equals("version")
-                    ? Optional.empty()
-                    : method.invoke(real, arguments));
+        return super.peers(
+            PeerTransportConfig.plaintext(
+                config.clusterId(),
+                config.memberId(),
+                config.listenAddresses(),
+                config.advertisedUrls(),
+                level.mark("3.6.0")),
+            snapshots);
       }
     };
   }

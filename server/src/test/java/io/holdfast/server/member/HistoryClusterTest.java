@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.undo.UndoEntry;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The history of applications across an upgrade, on every member. */
+/** The history of applications, on every member. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(120)
@@ -33,28 +32,22 @@ class HistoryClusterTest {
   @TempDir Path directory;
 
   @Test
-  void itStartsWithTheLastUpgradeAndIsTheSameOnAllMembers() throws Exception {
+  void itStartsWithTheFirstWriteAndIsTheSameOnAllMembers() throws Exception {
     try (TestCluster cluster = TestCluster.prepare(directory, 31_870)) {
       cluster.startMember(0);
       cluster.startMember(1);
-      cluster.startMember(2, Environments.atLevel(FeatureLevel.SCHEMAS));
-      cluster.awaitJoined();
       Member first = cluster.member(0);
-      long beforeUpgrade = put(first, "config/shop/size", "too-early");
-      assertEquals(List.of(), entries(first));
-
-      cluster.stopMember(2);
-      cluster.startMember(2);
-      awaitTrue("the upgrade", () -> FeatureLevelTest.level(first) == FeatureLevel.LATEST);
-      put(first, "plain/size", "not-needed");
+      cluster.awaitLeader();
       put(first, "config/shop/size", "recorded");
-      assertEquals(beforeUpgrade, first.context().applier().undo().table().floor(LAYER));
+      put(first, "plain/size", "not-needed");
+      assertEquals(1, entries(first).size());
       UndoEntry entry = entries(first).get(0);
       assertEquals("recorded", entry.annotation().message());
       assertTrue(entry.annotation().timeMillis() > 0);
       assertTrue(isOnDisk("recorded"));
-      assertFalse(isOnDisk("too-early") || isOnDisk("not-needed"));
+      assertFalse(isOnDisk("not-needed"));
 
+      cluster.startMember(2);
       cluster.stopMember(1);
       cluster.startMember(1);
       for (int i = 0; i < TestCluster.SIZE; i++) {
@@ -64,11 +57,9 @@ class HistoryClusterTest {
     }
   }
 
-  private static long put(Member member, String key, String message) throws Exception {
+  private static void put(Member member, String key, String message) throws Exception {
     Command.Put put = Command.Put.of(Key.of(key), bytes("" + message.length()));
-    return await(member.keyValues().writing(Set.of(), message, note -> {}).put(put))
-        .header()
-        .revision();
+    await(member.keyValues().writing(Set.of(), message, note -> {}).put(put));
   }
 
   private static List<UndoEntry> entries(Member member) {

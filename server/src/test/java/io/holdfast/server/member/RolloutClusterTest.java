@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -121,37 +120,11 @@ class RolloutClusterTest {
   }
 
   @Test
-  void draftsWaitForTheLastMemberToBeUpgraded() throws Exception {
-    try (TestCluster cluster = TestCluster.prepare(directory, 31_640)) {
-      cluster.startMember(0);
-      cluster.startMember(1);
-      cluster.startMember(2, Environments.atLevel(FeatureLevel.ENCRYPTION));
-      cluster.awaitJoined();
-      String refusal =
-          assertThrows(StoreException.class, () -> createDraft(cluster.member(0))).getMessage();
-      assertTrue(refusal.contains("for drafts and rollouts, member m2 ("), refusal);
-    }
-  }
-
-  @Test
-  void aDeadlineWaitsForTheUpgradeAndOutlastsItsLeader() throws Exception {
-    try (TestCluster cluster = TestCluster.prepare(directory, 31_640)) {
-      cluster.startMember(0);
-      cluster.startMember(1);
-      cluster.startMember(2, Environments.atLevel(FeatureLevel.RESTARTS));
-      cluster.awaitJoined();
+  void aDeadlineOutlastsItsLeader() throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, 31_640)) {
       Member member = cluster.member(0);
-      awaitTrue("a level", () -> FeatureLevelTest.level(member) == FeatureLevel.RESTARTS);
-      Deadline hour = Deadline.after(HOUR_MILLIS);
-      String refusal =
-          assertThrows(StoreException.class, () -> createDraft(member, hour)).getMessage();
-      assertTrue(refusal.contains("for temporary changes, member m2 ("), refusal);
-
-      cluster.stopMember(2);
-      cluster.startMember(2);
       int leader = cluster.awaitLeader();
-      awaitTrue("the level", () -> FeatureLevelTest.level(member) == FeatureLevel.LATEST);
-      createDraft(member, hour);
+      createDraft(member, Deadline.after(HOUR_MILLIS));
       await(rollouts(member).start(NOBODY, NAME, List.of(), 0));
       assertEquals("2", cluster.get(leader, "config/shop/size"));
       IntStream.range(0, TestCluster.SIZE).forEach(cluster::stopMember);
@@ -174,50 +147,24 @@ class RolloutClusterTest {
   }
 
   @Test
-  void automaticRestartsWaitForTheLastMemberToBeUpgraded() throws Exception {
-    try (TestCluster cluster = TestCluster.prepare(directory, 31_640)) {
-      cluster.startMember(0);
-      cluster.startMember(1);
-      cluster.startMember(2, Environments.atLevel(FeatureLevel.RESERVE));
-      cluster.awaitJoined();
+  void aRolloutIsNotAutomaticIfNoInstanceCanExit() throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, 31_640)) {
       Member member = cluster.member(0);
-      awaitTrue("a level", () -> FeatureLevelTest.level(member) == FeatureLevel.RESERVE);
       createDraft(member);
       Run.Options automatic = new Run.Options(true, false, 0, Run.Exits.ANY);
-      Callable<?> start =
-          () -> await(rollouts(member).start(NOBODY, NAME, Stage.parse("1", 0), 0, automatic));
-      String report = "{\"id\":\"1\",\"prefixes\":[\"config/shop/\"]";
-      cluster.put(0, "holdfast/instances/shop/1", report + ",\"restart\":{}}");
-      String refusal = assertThrows(StoreException.class, start::call).getMessage();
-      assertTrue(refusal.contains("for automatic restarts, member m2 ("), refusal);
-
-      cluster.put(0, "holdfast/instances/shop/1", report + "}");
-      start.call();
+      cluster.put(0, "holdfast/instances/shop/1", "{\"id\":\"1\",\"prefixes\":[\"config/shop/\"]}");
+      await(rollouts(member).start(NOBODY, NAME, Stage.parse("1", 0), 0, automatic));
       assertFalse(await(rollouts(member).get(NOBODY, NAME)).body().rollout().run().isAutomatic());
     }
   }
 
   @Test
-  void aRestartWaitsForTheUpgradeAndJoinsOnAllMembersKeepItsLimit() throws Exception {
-    try (TestCluster cluster = TestCluster.prepare(directory, 31_640)) {
-      cluster.startMember(0);
-      cluster.startMember(1);
-      cluster.startMember(2, Environments.atLevel(FeatureLevel.HISTORY));
-      cluster.awaitJoined();
+  void joinsOnAllMembersKeepTheLimitOfARestart() throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, 31_640)) {
       Member member = cluster.member(0);
-      awaitTrue("a level", () -> FeatureLevelTest.level(member) == FeatureLevel.HISTORY);
       createDraft(member);
       Run.Options restart = new Run.Options(true, false, 0);
-      Callable<?> start =
-          () -> await(rollouts(member).start(NOBODY, NAME, Stage.parse("7", 0), 0, restart));
-      String refusal = assertThrows(StoreException.class, start::call).getMessage();
-      assertTrue(refusal.contains("with --restart or --require-tried, member m2 ("), refusal);
-
-      cluster.stopMember(2);
-      cluster.startMember(2);
-      cluster.awaitLeader();
-      awaitTrue("the level", () -> FeatureLevelTest.level(member) == FeatureLevel.LATEST);
-      start.call();
+      await(rollouts(member).start(NOBODY, NAME, Stage.parse("7", 0), 0, restart));
       List<Joining> instances = new ArrayList<>();
       for (long lease = 1; lease <= 24; lease++) {
         await(member.leases().grant(lease, 600));

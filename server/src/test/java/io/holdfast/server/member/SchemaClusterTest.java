@@ -5,12 +5,10 @@ import static io.holdfast.server.member.TestCluster.awaitTrue;
 import static io.holdfast.server.member.TestCluster.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.config.MemberConfig;
@@ -21,7 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -56,32 +53,16 @@ class SchemaClusterTest {
   }
 
   @Test
-  void schemasWaitForTheLastMemberToBeUpgraded() throws Exception {
+  void aSchemaHoldsOnEveryMemberAlsoIfOneStartsLater() throws Exception {
     try (TestCluster cluster = TestCluster.prepare(directory, 31_610)) {
       cluster.startMember(0);
       cluster.startMember(1);
-      cluster.startMember(2, Environments.atLevel(FeatureLevel.ENCRYPTION));
       cluster.awaitJoined();
-      Member first = cluster.member(0);
-      String old = refusal(EtcdError.UPGRADE_ALL_MEMBERS, () -> publish(first)).getMessage();
-      assertTrue(old.contains("for schemas, member m2 ("), old);
-      await(first.auth().roleAdd(NOBODY, "oncall"));
-      refusal(
-          EtcdError.UPGRADE_ALL_MEMBERS,
-          () ->
-              await(
-                  first
-                      .auth()
-                      .roleGrantPrivileges(NOBODY, "oncall", Set.of(Privilege.OVERRIDE_SCHEMA))));
-
-      cluster.stopMember(2);
+      publish(cluster.member(0));
       cluster.startMember(2);
-      awaitTrue("the upgrade", () -> FeatureLevelTest.level(first) == FeatureLevel.LATEST);
+      cluster.awaitJoined();
       for (int i = 0; i < TestCluster.SIZE; i++) {
         cluster.put(i, SIZE, "1");
-      }
-      publish(first);
-      for (int i = 0; i < TestCluster.SIZE; i++) {
         int member = i;
         refusal(EtcdError.SCHEMA_VIOLATION, () -> cluster.put(member, SIZE, "ten"));
       }
@@ -93,8 +74,6 @@ class SchemaClusterTest {
     try (TestCluster cluster =
         TestCluster.start(
             directory, 31_620, config -> config.snapshotCount(50).snapshotCatchupEntries(10))) {
-      awaitTrue(
-          "the level", () -> FeatureLevelTest.level(cluster.member(0)) == FeatureLevel.LATEST);
       cluster.stopMember(2);
       cluster.awaitLeader();
       publish(cluster.member(0));
@@ -149,12 +128,5 @@ class SchemaClusterTest {
               .header()
               .revision());
     }
-  }
-
-  @Test
-  void thisReleaseRecognizesTheLevelOfALaterOneAndAnEarlierOneRecognizesIts() {
-    assertEquals(FeatureLevel.LATEST, FeatureLevel.ofVersion("3.6.0+12+seal+roles+companions"));
-    String longest = FeatureLevel.SCHEMAS.mark("3.123.456");
-    assertTrue(longest.length() <= 32 && longest.endsWith("+seal+roles+companions"), longest);
   }
 }

@@ -1,12 +1,7 @@
 package io.holdfast.server.member;
 
-import static io.holdfast.server.member.TestCluster.awaitTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.holdfast.server.apply.FeatureLevel;
-import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.input.WebhookProgress;
 import io.holdfast.server.webhook.ScriptedReceiver;
@@ -19,19 +14,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A webhook in a cluster that is upgraded and loses its leader. */
+/** A webhook in a cluster that loses its leader. */
 @Tag("unit")
 @Tag("slow")
 @Timeout(240)
 class WebhookClusterTest {
   @Test
-  void optionsWaitForTheUpgradeAndTheNextLeaderRetries(@TempDir Path directory) throws Exception {
+  void theNextLeaderRetries(@TempDir Path directory) throws Exception {
     try (ScriptedReceiver receiver = new ScriptedReceiver();
-        TestCluster cluster = TestCluster.prepare(directory, 31_735)) {
-      cluster.startMember(0);
-      cluster.startMember(1);
-      cluster.startMember(2, Environments.atLevel(FeatureLevel.RESTARTS));
-      cluster.awaitJoined();
+        TestCluster cluster = TestCluster.start(directory, 31_735)) {
       URI url = URI.create(receiver.url());
       String hook =
           new Webhook(
@@ -44,13 +35,6 @@ class WebhookClusterTest {
                   Optional.empty())
               .encode();
       String key = Webhook.DEFINITIONS + "chat";
-      assertEquals(
-          EtcdError.UPGRADE_ALL_MEMBERS,
-          assertThrows(StoreException.class, () -> cluster.put(0, key, hook)).error());
-      cluster.stopMember(2);
-      cluster.startMember(2);
-      awaitTrue(
-          "the upgrade", () -> FeatureLevelTest.level(cluster.member(0)) == FeatureLevel.LATEST);
       int leader = cluster.awaitLeader();
 
       receiver.respond(body -> body.contains("poison") ? 400 : 204);

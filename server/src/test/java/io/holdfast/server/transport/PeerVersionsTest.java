@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.apply.FeatureLevel;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -41,14 +42,29 @@ class PeerVersionsTest {
 
   @Test
   void aMemberBelowTheClustersLevelIsTooOldUntilItIsUpgraded() {
-    versions.called(2, Optional.of("2=3.7.0+roles+companions,3=3.6.0"));
-    versions.require(FeatureLevel.ROLES);
-    assertFalse(versions.isTooOld(2));
-    versions.require(FeatureLevel.ENCRYPTION);
-    assertTrue(versions.isTooOld(2));
+    versions.require(FeatureLevel.FLOOR);
+    for (String old :
+        List.of("3.6.0", "3.7.0+roles+companions", "3.7.0+10+seal+roles+companions")) {
+      versions.called(2, Optional.of("2=" + old + ",3=3.6.0"));
+      assertTrue(versions.isTooOld(2), old);
+    }
+    assertEquals(
+        "member 2 runs a release below the cluster's feature level 11, which has no rolling"
+            + " upgrade: stop all members that run it, and start them with this release",
+        versions.refusal(2));
     assertFalse(versions.isTooOld(3), "only a member's own word counts against it");
     versions.called(2, Optional.of("2=" + FeatureLevel.LATEST.mark("3.7.0")));
     assertFalse(versions.isTooOld(2));
+  }
+
+  @Test
+  void theLevelIsReportedInTheFormThatOtherReleasesRead() {
+    assertEquals("3.7.0+11+seal+roles+companions", FeatureLevel.FLOOR.mark("3.7.0"));
+    assertEquals("3.123.0+11+seal+roles+companions", FeatureLevel.FLOOR.mark("3.123.456"));
+    assertEquals(FeatureLevel.LATEST, FeatureLevel.ofVersion("3.6.0+99+seal+roles+companions"));
+    assertEquals(
+        List.of(FeatureLevel.HISTORY, FeatureLevel.SECRETS, FeatureLevel.RESTARTS),
+        List.of(FeatureLevel.of(5), FeatureLevel.of(7), FeatureLevel.of(9)));
   }
 
   @Test

@@ -31,7 +31,7 @@ class ScheduleTest {
   }
 
   private boolean failNext(Failure failure) {
-    return schedule.nextFailed(new Message.Reference(++revision, "ab", now), failure, now, true);
+    return schedule.nextFailed(new Message.Reference(++revision, "ab", now), failure, now);
   }
 
   private Failures failures() {
@@ -119,9 +119,9 @@ class ScheduleTest {
   void anUnreachableReceiverCausesOneWriteAndLosesAMessageAfterThreeDays() {
     Failure unreachable = new Failure(Failure.Kind.UNREACHABLE, "cannot connect");
     Message.Reference message = new Message.Reference(2, "ab", now);
-    assertFalse(schedule.nextFailed(message, unreachable, now, true));
+    assertFalse(schedule.nextFailed(message, unreachable, now));
     WebhookProgress stored = schedule.progress();
-    while (!schedule.nextFailed(message, unreachable, now, true)) {
+    while (!schedule.nextFailed(message, unreachable, now)) {
       assertEquals(stored, schedule.progress());
       now += 30_000;
       assertTrue(schedule.mayAttempt(now));
@@ -129,11 +129,5 @@ class ScheduleTest {
     assertEquals(3, (now - START.toEpochMilli()) / DAY);
     assertEquals(1, failures().dropped());
     assertFalse(failNext(unreachable), "a newer message has its own three days");
-  }
-
-  @Test
-  void nothingIsPassedWhileAnEarlierReleaseCouldLead() {
-    assertFalse(schedule.nextFailed(new Message.Reference(2, "ab", now), status(400), now, false));
-    assertEquals(Failures.NONE, failures());
   }
 }

@@ -7,6 +7,6 @@ package io.holdfast.server.apply;
  * @param apiVersion the lowest etcd version that a member reports
  */
 public record ClusterLevel(FeatureLevel features, String apiVersion) {
-  /** The lowest level, which every release supports. */
+  /** The level of data in which none is recorded. */
   public static final ClusterLevel LEAST = new ClusterLevel(FeatureLevel.BASE, "3.6.0");
 }

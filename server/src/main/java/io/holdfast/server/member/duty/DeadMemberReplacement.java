@@ -1,10 +1,7 @@
 package io.holdfast.server.member.duty;
 
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.apply.Membership;
-import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.replica.ClusterLevels;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.usecase.MembershipChanges;
 import io.holdfast.server.member.usecase.ReconfigurationRules;
@@ -37,7 +34,6 @@ final class DeadMemberReplacement implements Duty {
 
   private final MemberContext member;
   private final MembershipChanges memberships;
-  private final ClusterLevels levels;
   private final Duration patience;
 
   // Since when each unreachable voter has been silent, by member ID. This field and the next three
@@ -49,12 +45,7 @@ final class DeadMemberReplacement implements Duty {
 
   private volatile boolean replacing;
 
-  DeadMemberReplacement(
-      MemberContext member,
-      MembershipChanges memberships,
-      ClusterLevels levels,
-      Duration patience) {
-    this.levels = levels;
+  DeadMemberReplacement(MemberContext member, MembershipChanges memberships, Duration patience) {
     this.member = member;
     this.memberships = memberships;
     this.patience = patience;
@@ -108,14 +99,6 @@ final class DeadMemberReplacement implements Duty {
   }
 
   private void replace(long deadId, List<PeerProgress> progress) {
-    try {
-      levels.require(Feature.REPLACEMENT);
-    } catch (StoreException refusal) {
-      if (reported.add(deadId)) {
-        report(deadId, "it is not replaced: " + refusal.getMessage());
-      }
-      return;
-    }
     Membership membership = member.applier().members().membership();
     ReconfigurationRules rules = new ReconfigurationRules(membership, member.identity().memberId());
     Optional<MemberRecord> spare =

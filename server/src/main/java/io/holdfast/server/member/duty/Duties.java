@@ -46,9 +46,7 @@ public final class Duties implements AutoCloseable {
     add(new AutoPromotion(member, useCases.memberships()));
     Duration patience = member.config().replaceDeadMembersAfter();
     if (!patience.isZero()) {
-      add(
-          new DeadMemberReplacement(
-              member, useCases.memberships(), replica.commands().levels(), patience));
+      add(new DeadMemberReplacement(member, useCases.memberships(), patience));
     }
     member
         .config()

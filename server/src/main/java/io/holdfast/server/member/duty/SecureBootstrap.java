@@ -5,8 +5,6 @@ import io.holdfast.server.auth.Origin;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.auth.User;
 import io.holdfast.server.error.Causes;
-import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.error.StoreException;
 import io.holdfast.server.logging.WaitLog;
 import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.opening.RestoredMarker;
@@ -147,11 +145,7 @@ public final class SecureBootstrap implements Duty {
   }
 
   private Void retryLater(Throwable failure) {
-    Throwable cause = Causes.unwrap(failure);
-    obstacle =
-        cause instanceof StoreException refusal && refusal.error() == EtcdError.UPGRADE_ALL_MEMBERS
-            ? "all members must be running; " + refusal.detail().orElse("")
-            : String.valueOf(cause.getMessage());
+    obstacle = String.valueOf(Causes.unwrap(failure).getMessage());
     nextNanos = replica.context().nanoTime() + RETRY_NANOS;
     return null;
   }

@@ -1,13 +1,8 @@
 package io.holdfast.server.member.replica;
 
 import io.holdfast.server.apply.ClusterLevel;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.apply.MemberRecord;
-import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.error.StoreException;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -16,10 +11,11 @@ import java.util.function.LongFunction;
 
 /**
  * Determines the cluster's feature level, which says what features all members support. The level
- * is recorded in the Raft log, and raised when all members report newer versions. A recorded level
- * applies regardless of which members are reachable. Thread-safe.
+ * is recorded in the Raft log, so that all members change their behavior at the same entry. It is
+ * raised to the floor at once, because members refuse older peers, and above the floor when all
+ * members report newer versions. Thread-safe.
  */
-public final class ClusterLevels {
+final class ClusterLevels {
   private final MemberContext member;
   private final LongFunction<Optional<String>> versionsOfOthers;
 
@@ -34,51 +30,30 @@ public final class ClusterLevels {
     this.versionsOfOthers = versionsOfOthers;
   }
 
-  /** Whether all members support a feature level. */
-  boolean supports(FeatureLevel wanted) {
-    return recorded().includes(wanted) || inUse().includes(wanted);
+  /** Whether the cluster is new, or has data of an earlier release that is not yet raised. */
+  boolean isBelowFloor() {
+    return !member.applier().members().featureLevel().includes(FeatureLevel.FLOOR);
   }
 
-  public boolean allow(Feature feature) {
-    return supports(feature.level());
-  }
-
-  /**
-   * Throws UPGRADE_ALL_MEMBERS unless all members support a feature. The message names those that
-   * do not.
-   */
-  public void require(Feature feature) {
-    FeatureLevel wanted = feature.level();
-    if (supports(wanted)) {
-      return;
-    }
-    List<String> lacking = new ArrayList<>();
-    for (MemberRecord one : members()) {
-      Optional<FeatureLevel> level = versionOf(one).map(FeatureLevel::ofVersion);
-      if (level.filter(told -> told.includes(wanted)).isEmpty()) {
-        lacking.add(describe(one) + (level.isEmpty() ? " has not been reachable" : " is too old"));
-      }
-    }
-    throw new StoreException(
-        EtcdError.UPGRADE_ALL_MEMBERS,
-        "for " + feature.title() + ", " + String.join(", ", lacking));
-  }
-
-  /** Whether all members report a higher feature level than the one recorded in the Raft log. */
-  boolean mayRise() {
-    return toRecord().filter(level -> !recorded().includes(level.features())).isPresent();
-  }
-
-  /**
-   * Returns the feature level and API version that all members support. Returns empty if a member
-   * has not reported its version, or if the Raft log already records this result.
-   */
+  /** Returns the level to record, or empty if the Raft log already has it. */
   Optional<ClusterLevel> toRecord() {
-    List<Optional<String>> told = members().stream().map(this::versionOf).toList();
-    if (told.isEmpty() || told.contains(Optional.<String>empty())) {
+    ClusterLevel recorded = member.applier().members().level().orElse(ClusterLevel.LEAST);
+    ClusterLevel common = reportedByAll().orElse(recorded);
+    FeatureLevel features = Collections.max(List.of(common.features(), recorded.features()));
+    return Optional.of(new ClusterLevel(features.orFloor(), common.apiVersion()))
+        .filter(next -> !next.equals(recorded));
+  }
+
+  /** Returns what all members support, or empty if one has not reported its version. */
+  private Optional<ClusterLevel> reportedByAll() {
+    List<Optional<String>> reported =
+        member.applier().members().membership().members().values().stream()
+            .map(this::versionOf)
+            .toList();
+    if (reported.isEmpty() || reported.contains(Optional.<String>empty())) {
       return Optional.empty();
     }
-    List<String> versions = told.stream().flatMap(Optional::stream).toList();
+    List<String> versions = reported.stream().flatMap(Optional::stream).toList();
     FeatureLevel common = Collections.min(versions.stream().map(FeatureLevel::ofVersion).toList());
     String apiVersion =
         versions.stream()
@@ -86,40 +61,12 @@ public final class ClusterLevels {
             .min(Comparator.naturalOrder())
             .map(lowest -> lowest + ".0")
             .orElse(ClusterLevel.LEAST.apiVersion());
-    ClusterLevel level =
-        new ClusterLevel(common.includes(recorded()) ? common : recorded(), apiVersion);
-    return Optional.of(level)
-        .filter(
-            next -> !next.equals(member.applier().members().level().orElse(ClusterLevel.LEAST)));
-  }
-
-  private FeatureLevel recorded() {
-    return member.applier().members().featureLevel();
-  }
-
-  /**
-   * Infers a feature level from the features in use, such as encryption. Earlier releases recorded
-   * no level, but allowed a feature only when all members supported it.
-   */
-  private FeatureLevel inUse() {
-    if (!member.config().encryption().rules().keyIds().isEmpty()) {
-      return FeatureLevel.ENCRYPTION;
-    }
-    return member.applier().auth().hasExtensions() ? FeatureLevel.ROLES : FeatureLevel.BASE;
-  }
-
-  private Collection<MemberRecord> members() {
-    return member.applier().members().membership().members().values();
+    return Optional.of(new ClusterLevel(common, apiVersion));
   }
 
   private Optional<String> versionOf(MemberRecord one) {
     return one.memberId() == member.identity().memberId()
-        ? Optional.of(FeatureLevel.LATEST.mark(member.config().reportedVersion()))
+        ? Optional.of(member.config().peerVersion())
         : versionsOfOthers.apply(one.memberId());
-  }
-
-  private static String describe(MemberRecord one) {
-    String id = Long.toHexString(one.memberId());
-    return one.isStarted() ? "member " + one.name() + " (" + id + ")" : "member " + id;
   }
 }

@@ -3,7 +3,6 @@ package io.holdfast.server.member.replica;
 import io.holdfast.server.apply.ClusterLevel;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.PendingRequests;
 import io.holdfast.server.apply.SpaceCost;
 import io.holdfast.server.auth.Caller;
@@ -41,7 +40,8 @@ public final class CommandPath {
   private final TimeoutCauses causes;
   private final SpaceKeeper space;
   private final SpaceReserve reserve;
-  private final SharedRules rules;
+  private final WriteAnnotations annotations;
+  private final ClusterLevels levels;
   private final HeapUse heap;
   private final RulesMemory rulesMemory;
   private final CatchUpGate gate;
@@ -53,13 +53,15 @@ public final class CommandPath {
       PendingRequests pending,
       TimeoutCauses causes,
       DiskSpace disk,
-      SharedRules rules,
+      WriteAnnotations annotations,
+      ClusterLevels levels,
       HeapUse heap,
       CatchUpGate gate) {
     this.gate = gate;
     this.heap = heap;
     this.rulesMemory = new RulesMemory(member);
-    this.rules = rules;
+    this.annotations = annotations;
+    this.levels = levels;
     this.member = member;
     this.pending = pending;
     this.causes = causes;
@@ -129,18 +131,10 @@ public final class CommandPath {
   private CompletionStage<Response<CommandResult>> checkCapacity(
       WriteRequest write, WriteCheck.Next next) {
     Command command = write.command();
-    try {
-      rules.check(write.caller(), command);
-    } catch (StoreException refusal) {
-      // The members may all support it by now, and only the record of that is missing.
-      return levels().mayRise()
-          ? recordLevel().thenCompose(done -> checkCapacity(write, next))
-          : CompletableFuture.failedStage(refusal);
-    }
-    if (rules.missesHistory(command) || rules.missesPrecondition(write)) {
+    if (levels.isBelowFloor()) {
       return recordLevel().thenCompose(done -> checkCapacity(write, next));
     }
-    if (rules.mayUseReserve(write) && isFullFor(command) && reserve.take(write)) {
+    if (write.requester().has(Exemption.RESERVE) && isFullFor(command) && reserve.take(write)) {
       return next.proceed(write);
     }
     heap.check(command);
@@ -204,29 +198,9 @@ public final class CommandPath {
     return answer;
   }
 
-  /**
-   * Completes if all members support a feature that is no command of its own; otherwise fails with
-   * UPGRADE_ALL_MEMBERS.
-   */
-  public CompletionStage<Void> require(Feature feature) {
-    try {
-      levels().require(feature);
-      return CompletableFuture.completedStage(null);
-    } catch (StoreException refusal) {
-      return levels().mayRise()
-          ? recordLevel().thenCompose(done -> require(feature))
-          : CompletableFuture.failedStage(refusal);
-    }
-  }
-
-  /** What all members support. */
-  public ClusterLevels levels() {
-    return rules.levels();
-  }
-
   /** Records what all members support, if the log says something else. */
   public CompletionStage<?> recordLevel() {
-    Optional<ClusterLevel> level = levels().toRecord();
+    Optional<ClusterLevel> level = levels.toRecord();
     return level.isPresent()
         ? propose(new Command.SetClusterLevel(level.get()))
         : CompletableFuture.completedStage(null);
@@ -250,16 +224,12 @@ public final class CommandPath {
 
   /** Encodes again if the encryption rules changed before {@link EarlierWrites} could see it. */
   private PendingRequests.Pending register(WriteRequest write, long deadlineNanos) {
-    Annotation annotation = rules.annotationOf(write);
+    Annotation annotation = annotations.of(write);
     while (true) {
       EncryptionRules encodedBy = member.config().encryption().rules();
       PendingRequests.Pending request =
           pending.register(
-              write.caller(),
-              annotation,
-              rules.preconditionOf(write),
-              write.command(),
-              deadlineNanos);
+              write.caller(), annotation, write.precondition(), write.command(), deadlineNanos);
       if (encodedBy.equals(member.config().encryption().rules())) {
         return request;
       }

@@ -50,6 +50,7 @@ public final class PeerFollower implements AppliedListener {
     Membership known = recovered.known();
     Restored restored = recovered.restored();
     peers.follow(known);
+    peers.require(FeatureLevel.FLOOR);
     followLevel();
     peers.start(member.node(), answers);
     restored.entries().stream()
@@ -69,7 +70,7 @@ public final class PeerFollower implements AppliedListener {
     FeatureLevel now = member.applier().members().featureLevel();
     if (now != level) {
       level = now;
-      peers.require(now);
+      peers.require(now.orFloor());
       LOGGER.log(System.Logger.Level.INFO, "the cluster is at feature level " + now.number());
     }
   }

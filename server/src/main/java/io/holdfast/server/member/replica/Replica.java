@@ -152,10 +152,11 @@ public final class Replica {
             context
                 .environment()
                 .workers(context.config().name() + "-gate", 1, REQUESTS_PENDING_MAX));
-    SharedRules rules =
-        new SharedRules(context, lessor, new ClusterLevels(context, peers::version));
+    WriteAnnotations annotations = new WriteAnnotations(context, lessor);
+    ClusterLevels levels = new ClusterLevels(context, peers::version);
     CatchUpGate gate = new CatchUpGate(context, causes, executor);
-    return new CommandPath(context, pending, causes, storage.files().space(), rules, heap, gate);
+    return new CommandPath(
+        context, pending, causes, storage.files().space(), annotations, levels, heap, gate);
   }
 
   private static HeapUse heapUse(MemberContext member, Lessor lessor, WatchHub watches) {

@@ -1,7 +1,6 @@
 package io.holdfast.server.member.usecase;
 
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.PermissionGate;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
@@ -290,13 +289,7 @@ public final class AuthUseCases implements AuthService {
     if (password.codePoints().count() < member.config().auth().passwordCharactersMin()) {
       return refused(EtcdError.PASSWORD_TOO_SHORT);
     }
-    CompletionStage<Void> supported =
-        PasswordHasher.isNormalized(password)
-            ? CompletableFuture.completedStage(null)
-            : changes.commands().require(Feature.EXACT_PASSWORDS);
-    return supported
-        .thenCompose(byAllMembers -> passwords.hash(password))
-        .thenCompose(hash -> change(caller, command.apply(hash)));
+    return passwords.hash(password).thenCompose(hash -> change(caller, command.apply(hash)));
   }
 
   @Override

@@ -1,7 +1,6 @@
 package io.holdfast.server.member.usecase;
 
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.apply.Membership;
 import io.holdfast.server.error.Causes;
@@ -81,10 +80,7 @@ public final class ClusterUseCases implements ClusterService {
   @Override
   public CompletionStage<Response<AddedMember>> memberAddReadOnly(List<String> peerUrls) {
     long id = ReadOnlyIds.of(member.environment().random().nextInt());
-    return commands
-        .gate()
-        .pass(() -> commands.require(Feature.READ_ONLY_MEMBERS))
-        .thenCompose(supported -> add(id, peerUrls, true));
+    return add(id, peerUrls, true);
   }
 
   private CompletionStage<Response<AddedMember>> add(

@@ -95,7 +95,7 @@ public final class PasswordHasher {
     return matches && AuthOptions.fitsBcrypt(password);
   }
 
-  /** Whether earlier releases, which hash the NFKC form of a password, can verify this one. */
+  /** Whether a password is in Unicode form NFKC, which some stored hashes were made from. */
   static boolean isNormalized(String password) {
     return Normalizer.isNormalized(password, Normalizer.Form.NFKC);
   }

@@ -1,7 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.layers.Reach;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.KeyRange;
@@ -91,16 +90,7 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
   Run admit(
       Rollout started, List<Instance> eligible, boolean behindItself, Transaction transaction) {
     Run run = started.run();
-    if (run.isAutomatic()) {
-      steps.commands().levels().require(Feature.RESTARTS);
-    }
     List<Rollout> rivals = rivals(started, eligible);
-    if (!rivals.isEmpty() && !hasQueue()) {
-      throw new StoreException(
-          EtcdError.ROLLOUT_STATE,
-          nameFor(started, rivals.get(0))
-              + " is restarting the same instances; wait until it has finished");
-    }
     transaction.unlessChanged(RolloutKeys.DEQUEUED);
     if (eligible.stream().anyMatch(Restarts::canExit)) {
       unlessAnotherStarts(started, transaction);
@@ -119,14 +109,6 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
     return new StoreException(
         EtcdError.ROLLOUT_STATE,
         "an instance is the only one of its application and profiles with holdfast.config.restart=exit, so its restart could cause downtime; start a second one, or add --allow-downtime");
-  }
-
-  /**
-   * Whether rollouts may wait in the restart queue, which requires that all members can read the
-   * record of a queued rollout.
-   */
-  boolean hasQueue() {
-    return steps.commands().levels().allow(Feature.QUEUED_RESTARTS);
   }
 
   private void unlessAnotherStarts(Rollout own, Transaction transaction) {

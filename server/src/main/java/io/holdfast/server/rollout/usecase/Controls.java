@@ -100,7 +100,7 @@ record Controls(StepRunner steps) {
       boolean despiteAlerts = who.has(Exemption.FIRING_ALERTS);
       elevated =
           new FiringAlerts(steps, reader).admit(elevated, started, despiteAlerts, transaction);
-      WideDrafts.admit(steps, reader, started, transaction);
+      WideDrafts.admit(reader, started, transaction);
       Rollout delivering = withFirstInstances(reader, started, detached, transaction);
       transaction.activate(delivering).store(delivering, stored.modRevision());
     }

@@ -6,7 +6,6 @@ import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -137,7 +136,6 @@ final class PreviewRun {
     }
     boolean mayWrite = checkPermissions(valid, preview);
     List<Change> readable = readable(valid);
-    checkMembers(preview);
     Map<Key, RolloutReader.Held> known = new HashMap<>();
     // Each key's stored value is needed twice: to build the previewed transaction, and to list the
     // key in the response. Cache small values, so that they are read only once.
@@ -246,18 +244,6 @@ final class PreviewRun {
     if (planned.size() < request.assumed().size() + request.revisions().size()
         && changes.stream().anyMatch(one -> SCHEMAS.contains(one.key()))) {
       series.notes().add("the stored schemas apply, not those that an earlier revision writes");
-    }
-  }
-
-  /**
-   * Reports in the preview if a member's release is too old for rollouts. That is a refusal for a
-   * draft, but only a warning for a direct write, which clients then send as a plain transaction.
-   */
-  private void checkMembers(WritePreview preview) {
-    try {
-      steps.commands().levels().require(Feature.ROLLOUTS);
-    } catch (StoreException tooOld) {
-      preview.add(new Finding(Kind.OTHER, request.draft().isPresent(), "", "", tooOld.summary()));
     }
   }
 

@@ -1,7 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -44,12 +43,9 @@ record Restarting(StepRunner steps, RolloutReader reader) {
 
   /**
    * Returns the options for a revert that restarts the instances even if the reverted rollout did
-   * not. If a member runs a release that is too old for that, returns options without restarts.
+   * not.
    */
   Run.Options restartingAfter(Rollout done) {
-    if (!new AutomaticRestarts(steps, reader).hasQueue()) {
-      return Run.Options.NONE;
-    }
     Run.Options options = done.run().options();
     if (!options.restart()) {
       return Controls.restartOptions(0, false);
@@ -95,7 +91,6 @@ record Restarting(StepRunner steps, RolloutReader reader) {
     Permissions permissions = steps.permissions(who.caller());
     permissions.auth().checkKeys(who.caller(), KeyRange.prefix(layer), AccessKind.READ);
     permissions.auth().checkKeys(who.caller(), KeyRange.prefix(layer), AccessKind.WRITE);
-    steps.commands().levels().require(Feature.QUEUED_RESTARTS);
     long now = steps.nowMillis();
     Signature signature = Signature.of(permissions.auth(), who.caller());
     Rollout restart =
@@ -171,9 +166,6 @@ record Restarting(StepRunner steps, RolloutReader reader) {
   Optional<Rollout> detach(Rollout ended, Transaction transaction) {
     if (!ended.isRestarting()) {
       return Optional.empty();
-    }
-    if (!new AutomaticRestarts(steps, reader).hasQueue()) {
-      AutomaticRestarts.requireEnded(ended);
     }
     Rollout rest =
         withoutChanges(

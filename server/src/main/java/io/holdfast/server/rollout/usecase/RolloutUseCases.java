@@ -5,7 +5,6 @@ import io.holdfast.api.holdfastpb.ChangeSet;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
@@ -382,17 +381,11 @@ public final class RolloutUseCases {
   public CompletionStage<Response<Status>> start(
       Requester who, Name name, List<Stage> stages, long reportTimeoutMillis, Run.Options options) {
     WritePriority priority = new WritePriority(steps);
-    return steps
-        .commands()
-        .require(options.equals(Run.Options.NONE) ? Feature.ROLLOUTS : Feature.ROLLOUT_OPTIONS)
-        .thenCompose(
-            supported ->
-                control(
-                    who,
-                    steps.workerOf(who),
-                    reader ->
-                        controls.start(
-                            reader, who, name, stages, reportTimeoutMillis, options, priority)))
+    return control(
+            who,
+            steps.workerOf(who),
+            reader ->
+                controls.start(reader, who, name, stages, reportTimeoutMillis, options, priority))
         .whenComplete((started, failure) -> priority.release());
   }
 
@@ -568,11 +561,7 @@ public final class RolloutUseCases {
   public CompletionStage<Response<List<ApprovalRule>>> changeRule(
       Caller caller, String prefix, Optional<String> approverRole) {
     return steps
-        .commands()
-        .require(Feature.ROLLOUTS)
-        .thenCompose(
-            supported ->
-                steps.read(workers.calls, reader -> ruleChange(reader, prefix, approverRole)))
+        .read(workers.calls, reader -> ruleChange(reader, prefix, approverRole))
         .thenCompose(
             change ->
                 steps.approved(

@@ -6,7 +6,6 @@ import io.holdfast.formats.saved.StartRecord.Verdict;
 import io.holdfast.formats.saved.StartValues;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
@@ -231,11 +230,7 @@ public final class StartUseCases {
                   .with(Set.of(Exemption.RESERVE, Exemption.START));
           return steps.write(writer, stored.transaction(), advice);
         };
-    return steps
-        .commands()
-        .require(attempt.scope.uses().isEmpty() ? Feature.STARTS : Feature.SHARED_LAYERS)
-        .thenCompose(
-            supported -> steps.take(steps.workerOf(attempt.who), decision, TRANSACTIONS_MAX));
+    return steps.take(steps.workerOf(attempt.who), decision, TRANSACTIONS_MAX);
   }
 
   private static StartValues valuesIn(StoreView view, StartScope scope) {

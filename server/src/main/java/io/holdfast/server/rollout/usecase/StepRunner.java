@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
@@ -210,14 +209,11 @@ record StepRunner(
 
   /**
    * Runs a read-modify-write cycle: {@code decision} reads the store and prepares a transaction,
-   * which is then written. The cycle is repeated if the keys it read have changed meanwhile. Fails
-   * with UPGRADE_ALL_MEMBERS while any member runs a release that is too old to support rollouts.
+   * which is then written. The cycle is repeated if the keys it read have changed meanwhile.
    */
   <T> CompletionStage<Response<T>> take(
       Worker worker, Function<RolloutReader, Attempt<T>> decision) {
-    return commands
-        .require(Feature.ROLLOUTS)
-        .thenCompose(supported -> take(worker, decision, ATTEMPTS_MAX));
+    return take(worker, decision, ATTEMPTS_MAX);
   }
 
   <T> CompletionStage<Response<T>> take(

@@ -4,7 +4,6 @@ import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.usecase.DraftService;
@@ -78,14 +77,13 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * If a new draft is temporary, checks that this is allowed. All members must support deadlines,
-   * and the draft must change only one application and no property of another temporary change.
+   * If a new draft is temporary, checks that this is allowed. The draft must change only one
+   * application and no property of another temporary change.
    */
   void admit(Rollout draft, List<Change> changes) {
     if (!draft.draft().deadline().exists()) {
       return;
     }
-    steps.commands().levels().require(Feature.DEADLINES);
     if (draft.isWide()) {
       throw StepRunner.invalid(
           "a temporary change belongs to one application; create a draft for each");

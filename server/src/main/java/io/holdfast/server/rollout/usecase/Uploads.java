@@ -1,7 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
@@ -83,14 +82,11 @@ record Uploads(StepRunner steps) {
 
   /**
    * Returns the name under which a caller's uploads are stored. It is the OIDC subject if there is
-   * one, except below feature level 7, where members look only under the user's name.
+   * one, and otherwise the user's name.
    */
   String owner(Caller caller) {
     Identity user = Identity.of(caller);
-    FeatureLevel level = steps.member().applier().members().featureLevel();
-    return user.subject().isEmpty() || !level.includes(FeatureLevel.SECRETS)
-        ? user.name()
-        : user.subject();
+    return user.subject().isEmpty() ? user.name() : user.subject();
   }
 
   private static boolean owns(RolloutReader reader, String user, long uploadId) {

@@ -3,7 +3,6 @@ package io.holdfast.server.rollout.usecase;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.schema.SchemaKey;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.member.usecase.InstanceReports;
 import io.holdfast.server.member.usecase.KeySearch;
 import io.holdfast.server.mvcc.KeyRange;
@@ -70,11 +69,9 @@ final class WideDrafts {
    * starts meanwhile for a parent prefix of its target. If the target is above the applications,
    * like {@code config/}, it also fails if a rollout starts below it.
    */
-  static void admit(
-      StepRunner steps, RolloutReader reader, Rollout started, Transaction transaction) {
+  static void admit(RolloutReader reader, Rollout started, Transaction transaction) {
     String target = started.target();
     if (started.isWide()) {
-      steps.commands().levels().require(Feature.WIDE_ROLLOUTS);
       transaction.unlessWrittenSince(
           KeyRange.prefix(RolloutKeys.ACTIVE + target), reader.revision());
     }

@@ -1,7 +1,6 @@
 package io.holdfast.server.schema.usecase;
 
 import io.holdfast.server.apply.CommandResult;
-import io.holdfast.server.apply.Feature;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.WriteCost;
 import io.holdfast.server.auth.AccessKind;
@@ -13,7 +12,6 @@ import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.member.replica.ClientWork;
-import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.replica.StoreView;
@@ -40,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
@@ -66,7 +63,6 @@ public final class SchemaCheck implements WriteCheck {
       List<FullCheck.Result> results, Viewer viewer, Set<String> deletedTargets) {}
 
   private final MemberContext member;
-  private final CommandPath commands;
   private final ClientWork work;
   private final SchemaCache cache;
   private final SchemaUpdates updates;
@@ -75,7 +71,6 @@ public final class SchemaCheck implements WriteCheck {
 
   public SchemaCheck(Replica replica, SchemaCache cache) {
     this.member = replica.context();
-    this.commands = replica.commands();
     this.work = replica.clientWork();
     this.cache = cache;
     this.updates = new SchemaUpdates(member, cache);
@@ -104,16 +99,10 @@ public final class SchemaCheck implements WriteCheck {
       quick.viewer().notes().forEach(who.notes());
       return next.proceed(request);
     }
-    return (putsSchema(writes)
-            ? commands.require(Feature.SCHEMAS)
-            : CompletableFuture.completedStage(null))
-        .thenCompose(
-            supported ->
-                work.admit(
-                    viewer,
-                    WriteCost.requestBytes(write),
-                    () ->
-                        work.run(viewer, request::isGone, store -> checkFully(store, who, write))))
+    return work.admit(
+            viewer,
+            WriteCost.requestBytes(write),
+            () -> work.run(viewer, request::isGone, store -> checkFully(store, who, write)))
         .thenCompose(
             checked -> {
               Caller author = judge(who, checked.results);
@@ -148,12 +137,6 @@ public final class SchemaCheck implements WriteCheck {
     return cache.index().concerns(written) || FlagCheck.concerns(cache.index(), written);
   }
 
-  private static boolean putsSchema(List<Write> writes) {
-    return writes.stream()
-        .flatMap(one -> one.puts().stream())
-        .anyMatch(put -> Catalog.KEYS.contains(put.key()));
-  }
-
   /**
    * Adds all schema findings to the preview of a write; the error of a real write names only a few.
    * If the caller overrides the schemas, violations become warnings.
@@ -161,9 +144,6 @@ public final class SchemaCheck implements WriteCheck {
   private CompletionStage<Void> preview(
       WriteRequest request, WritePreview preview, List<Write> writes) {
     Requester who = request.requester();
-    if (putsSchema(writes)) {
-      commands.levels().require(Feature.SCHEMAS);
-    }
     return work.run(
             who.viewer(),
             request::isGone,
