@@ -48,6 +48,7 @@
         <include>docs/**</include>
         <include>monitoring/*</include>
         <include>k8s/base/**</include>
+        <include>k8s/development/**</include>
         <include>k8s/example/**</include>
         <include>k8s/openshift/**</include>
         <include>k8s/chart/Chart.yaml</include>

@@ -2,7 +2,7 @@
 # The drill's images. No registry is used: the base is a minimal Debian with this machine's JDK.
 
 # Needs the network, so it runs before the node starts.
-build_programs() {
+build_programs() { # build_programs STEP...
   local example
   if [ ! -f "$cache/debian.tar" ]; then
     mmdebstrap --quiet --variant=essential --include=libstdc++6,passwd bookworm "$cache/part.tar"
@@ -10,6 +10,8 @@ build_programs() {
   fi
   [ "${HOLDFAST_BUILD:-}" = never ] ||
     (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl server,config-source,spring-boot-starter -am package)
+  [[ " $* " != *' released_image '* ]] || dirname "$("$here/../build-commit.sh" 88b57932)" >"$work/released-tree"
+  [[ " $* " == *' application_images '* ]] || return 0
   # The pods get Holdfast's settings from their environment.
   for example in quarkus spring; do
     "$here/../build-example.sh" "$example" "$work/$example" /dev/null -q -DskipTests package
@@ -38,6 +40,13 @@ step_base_images() {
 step_server_image() {
   CONTAINER_ENGINE=podman JAVA_IMAGE=localhost/java "$root/packaging/build" image
   load_image "localhost/holdfast:$version"
+}
+
+step_released_image() {
+  local tree
+  tree=$(cat released-tree)
+  podman build --tag holdfast:released --build-arg JAVA_IMAGE=localhost/java --file "$tree/src/main/docker/Dockerfile.jvm" "$tree/server"
+  load_image localhost/holdfast:released
 }
 
 step_application_images() {

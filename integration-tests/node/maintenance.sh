@@ -6,7 +6,7 @@ uids() { store get "$1" -l app.kubernetes.io/instance=holdfast -o 'jsonpath={.it
 step_helm_use() {
   local before
   before=$(uids pods; secrets_hash)
-  refused 'would remove --cert-file, --encryption-key-file, --archive' helm -n holdfast upgrade holdfast "$CHART" --set image.tag=next
+  refused 'would remove --encryption-key-file, --archive' helm -n holdfast upgrade holdfast "$CHART" --set image.tag=next
   refused 'would replace the cluster' upgrade --set fullnameOverride=other
   refused 'would change the peer URLs' upgrade --set clusterDomain=other.local
   upgrade --set 'clusterDomain=other.local,confirmChanges={initial-advertise-peer-urls}' --dry-run=server >/dev/null

@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154
 # The clients that run during a step, and the checks after it. They use the Services, and so kube-proxy.
 
+scheme=https
+
 store() { kubectl -n holdfast "$@"; }
 member() { store exec "holdfast-$1" -c holdfast -- env HOLDFAST_COMMAND_TIMEOUT=1m holdfast "${@:2}"; }
 secret() { store get secret "$1" -o json | jq -j --arg key "$2" '.data[$key] | @base64d'; }
@@ -8,14 +10,16 @@ service_address() { kubectl -n "$1" get service "$2" -o 'jsonpath={.spec.cluster
 fetch() { curl --silent --show-error --fail --max-time 10 "$@"; }
 metrics() { fetch "$(store get pod "holdfast-$1" -o 'jsonpath={.status.podIP}'):2381/metrics"; }
 
-find_store() {
+find_scheme=https
+
+store() {
   store_address=$(service_address holdfast holdfast)
   secret holdfast-client ca.crt >store-ca.crt
   password=$(secret holdfast-auth password)
 }
 
 call() { # call METHOD JSON [CURL-OPTION...]
-  fetch --cacert store-ca.crt --connect-to "::$store_address:" "https://holdfast.holdfast.svc:2379/v3/$1" --data "$2" "${@:3}"
+  fetch --cacert store-ca.crt --connect-to "::$store_address:" "$scheme://holdfast.holdfast.svc:2379/v3/$1" --data "$2" "${@:3}"
 }
 
 keep_writing() {
@@ -70,7 +74,7 @@ applications_get_a_put() {
 members_have_all_writes() {
   local number
   for number in 0 1 2; do
-    member "$number" get --prefix load/ -w json --endpoints https://localhost:2379 | jq -r '.kvs[].value' | sort >stored
+    member "$number" get --prefix load/ -w json --endpoints "$scheme://localhost:2379" | jq -r '.kvs[].value' | sort >stored
     expect '^0 lost$' "$(cut -d ' ' -f 1 acknowledged | sort | comm -23 - stored | wc -l) lost"
   done
   expect '^holdfast-0,holdfast-1,holdfast-2$' "$(member 0 member list -w json | jq -r '[.members[].name] | sort | join(",")')"

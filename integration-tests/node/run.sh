@@ -3,7 +3,7 @@
 #
 #   integration-tests/drill.sh node            starts a node, runs all steps, and removes the node
 #   integration-tests/drill.sh node up         starts a node, and keeps it until "down"
-#   integration-tests/drill.sh node STEP...    runs steps on that node; steps.sh lists them
+#   integration-tests/drill.sh node STEP...    runs steps on that node, or else on a new one; steps.sh lists them
 #   integration-tests/drill.sh node exec ...   runs a command there, such as kubectl
 #   integration-tests/drill.sh node down
 #
@@ -25,6 +25,7 @@ version=$(sed -n 's:^  <version>\(.*\)</version>.*:\1:p' "$root/pom.xml" | head 
 . "$here/observers.sh"
 . "$here/steps.sh"
 . "$here/maintenance.sh"
+. "$here/modes.sh"
 
 fail() { echo "$*" >&2; exit 1; }
 usage() { sed -n '2,/^set/s/^# \{0,1\}//p' "$here/run.sh" >&2; exit 2; }
@@ -42,14 +43,14 @@ clean_up() {
 
 down() { touch "$work/down"; }
 
-up() {
+up() { # up STEP...
   type busybox containerd coredns ctr curl etcd helm jq kube{-apiserver,-controller-manager,-proxy,-scheduler,ctl,let} \
     mmdebstrap nft openssl podman rclone runc >/dev/null || usage
   ! is_up || fail "the node is already running; stop it with: drill.sh node down"
   [ -z "$(container_groups)" ] || fail "another containerd uses the cgroup k8s.io; run the drill on a machine without one"
   rm -rf --one-file-system "$work"
   mkdir -p "$work/logs"
-  build_programs
+  build_programs "$@"
   trap clean_up EXIT
   flock --no-fork "$cache/lock" unshare --net --mount --pid --fork --kill-child --mount-proc \
     "$here/run.sh" --inside keep_node >"$work/logs/node.log" 2>&1 &
@@ -73,9 +74,13 @@ inside() {
   nsenter --net="$namespaces/net" --mount="$namespaces/mnt" --pid="$namespaces/pid_for_children" "$here/run.sh" --inside "$@"
 }
 
+check_steps() {
+  local step
+  for step in "$@"; do declare -F "step_$step" >/dev/null || usage; done
+}
+
 run_steps() {
   local step start
-  for step in "$@"; do declare -F "step_$step" >/dev/null || usage; done
   for step in "$@"; do
     start=$SECONDS
     if ! inside "step_$step" >"$work/logs/$step.log" 2>&1; then
@@ -97,9 +102,9 @@ case ${1:-all} in
     trap 'jobs -p | xargs -r kill 2>/dev/null || true' EXIT
     "${@:2}"
     ;;
-  all) up; run_steps "${steps[@]}" ;;
-  up) up; echo "the node is ready"; wait ;;
+  all) up "${steps[@]}"; run_steps "${steps[@]}" ;;
+  up) up "${steps[@]}"; echo "the node is ready"; wait ;;
   down) down ;;
   exec) inside "${@:2}" ;;
-  *) run_steps "$@" ;;
+  *) check_steps "$@"; is_up || up "$@"; run_steps "$@" ;;
 esac

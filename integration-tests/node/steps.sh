@@ -1,8 +1,10 @@
 # shellcheck shell=bash disable=SC2154,SC2034
 # The steps of the node drill. Those from "doctor" to "s3" need "guide" and "spring" first, and "new_namespace" needs "s3".
+# "released_plain" needs "released_image", and all need "base_images" and "server_image".
 
 steps=(base_images server_image application_images guide spring doctor console helm_use rolling_update killed_leader lost_volume
-  expansion key_rotation rollouts restarts restore doctor secrets unwritable_backups s3 new_namespace released_chart own_secrets kustomize)
+  expansion key_rotation rollouts restarts restore doctor secrets unwritable_backups s3 new_namespace released_chart own_secrets
+  no_values released_image released_plain kustomize kustomize_development)
 
 # The variables of the guide.
 export REGISTRY=localhost CHART=$root/target/packages/holdfast-$version.tgz
@@ -302,7 +304,7 @@ survives_new_pods() { # survives_new_pods [OPTION...]
   member 1 doctor
 }
 
-# Without the preset, and then with it, from manifests that Helm has only rendered.
+# With the development preset, and then with the production preset, from manifests that Helm has only rendered.
 step_own_secrets() {
   local side
   start_over holdfast
@@ -320,7 +322,7 @@ step_own_secrets() {
   helm -n holdfast install holdfast "$CHART" -f values.yaml --timeout 10m
   refused 'may not write greeting' member 1 put greeting forged
   survives_new_pods --user root:for-this-trial
-  refused 'add or remove the preset' upgrade --set preset=production,backups.className=shared
+  refused 'add or remove the production preset' upgrade --set preset=production,backups.className=shared
   refused 'replicas alone does not' upgrade --set replicas=1,membership.automatic=false
 
   helm -n holdfast uninstall holdfast
@@ -328,14 +330,4 @@ step_own_secrets() {
   apply_rendered replicas=3
   survives_new_pods
   restore_from_rendered_manifests
-}
-
-step_kustomize() {
-  start_over holdfast
-  restrict_pods
-  mkdir -p overlay
-  cp -r "$root/k8s/base" overlay
-  echo "{resources: [base], images: [{name: holdfast, newName: $REGISTRY/holdfast, newTag: $version}]}" >overlay/kustomization.yaml
-  store apply --warnings-as-errors -k overlay
-  survives_new_pods
 }

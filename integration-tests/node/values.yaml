@@ -1,4 +1,5 @@
 # Nearly every value of the chart.
+preset: development
 image: {repository: localhost/holdfast}
 imagePullSecrets: [{name: pull}]
 flags: {quota-backend-bytes: 4000000000, auto-compaction-retention: 24h}

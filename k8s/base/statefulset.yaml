@@ -17,10 +17,13 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: holdfast
+      # A selector is immutable, so Kubernetes refuses to turn a development cluster into a secured one, or the reverse.
+      holdfast/secured: "true"
   template:
     metadata:
       labels:
         app.kubernetes.io/name: holdfast
+        holdfast/secured: "true"
         # Scraping by annotations copies pod labels to the metrics. The alerting rules select this one.
         job: holdfast
       annotations:
@@ -57,15 +60,24 @@ spec:
             - server
             - --name=$(POD_NAME)
             - --data-dir=/var/lib/holdfast/data
-            - --listen-client-urls=http://0.0.0.0:2379
-            - --advertise-client-urls=http://$(POD_NAME).holdfast-peers:2379
-            - --listen-peer-urls=http://0.0.0.0:2380
-            - --initial-advertise-peer-urls=http://$(POD_NAME).holdfast-peers:2380
+            - --listen-client-urls=https://0.0.0.0:2379
+            - --advertise-client-urls=https://$(POD_NAME).holdfast-peers:2379
+            - --listen-peer-urls=https://0.0.0.0:2380
+            - --initial-advertise-peer-urls=https://$(POD_NAME).holdfast-peers:2380
             # The pods that a new pod asks first. The list stays the same for more than three replicas.
-            - --initial-cluster=holdfast-0=http://holdfast-0.holdfast-peers:2380,holdfast-1=http://holdfast-1.holdfast-peers:2380,holdfast-2=http://holdfast-2.holdfast-peers:2380
+            - --initial-cluster=holdfast-0=https://holdfast-0.holdfast-peers:2380,holdfast-1=https://holdfast-1.holdfast-peers:2380,holdfast-2=https://holdfast-2.holdfast-peers:2380
             - --initial-cluster-state=new
             - --initial-cluster-token=holdfast
             - --listen-metrics-urls=http://0.0.0.0:2381
+            - --cert-file=/etc/holdfast/client/tls.crt
+            - --key-file=/etc/holdfast/client/tls.key
+            - --peer-cert-file=/etc/holdfast/peer/tls.crt
+            - --peer-key-file=/etc/holdfast/peer/tls.key
+            - --peer-trusted-ca-file=/etc/holdfast/peer/ca.crt
+            - --peer-client-cert-auth
+            # A new pod connects to its peers before its DNS record exists.
+            - --peer-skip-client-san-verification
+            - --initial-root-password-file=/etc/holdfast/auth/password
           env:
             - name: POD_NAME
               valueFrom:
@@ -76,6 +88,15 @@ spec:
               value: "true"
             - name: ETCD_KUBERNETES_CREDENTIALS_DIR
               value: /etc/holdfast/kubernetes
+            # For the command line in the pod.
+            - name: HOLDFAST_ENDPOINTS
+              value: https://localhost:2379
+            - name: HOLDFAST_CACERT
+              value: /etc/holdfast/client/ca.crt
+            - name: HOLDFAST_USER
+              value: root
+            - name: HOLDFAST_PASSWORD_FILE
+              value: /etc/holdfast/auth/password
           ports:
             - name: client
               containerPort: 2379
@@ -128,6 +149,15 @@ spec:
             - name: kubernetes
               mountPath: /etc/holdfast/kubernetes
               readOnly: true
+            - name: client
+              mountPath: /etc/holdfast/client
+              readOnly: true
+            - name: peer
+              mountPath: /etc/holdfast/peer
+              readOnly: true
+            - name: auth
+              mountPath: /etc/holdfast/auth
+              readOnly: true
       volumes:
         - name: temporary
           emptyDir: {}
@@ -143,6 +173,18 @@ spec:
                     - path: namespace
                       fieldRef:
                         fieldPath: metadata.namespace
+        - name: client
+          secret:
+            secretName: holdfast-client
+            defaultMode: 0440
+        - name: peer
+          secret:
+            secretName: holdfast-peer
+            defaultMode: 0440
+        - name: auth
+          secret:
+            secretName: holdfast-auth
+            defaultMode: 0440
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -1,5 +1,7 @@
-# "production" enables TLS, authentication, encryption at rest, compaction, backups, the audit log, scrape annotations and
-# sign-in by service accounts. It generates each Secret that you do not name below. Choose it when you install.
+# Choose this when you install. The chart generates each Secret that the cluster needs and that you do not name below.
+#   ""           A new cluster has TLS and authentication. An existing cluster stays as it is.
+#   production   Adds encryption at rest, compaction, backups, the audit log, scrape annotations and sign-in by service accounts.
+#   development  No TLS and no authentication, unless you name their Secrets.
 preset: ""
 
 # An upgrade is refused if it would remove TLS, the encryption keys or the backups, or change the cluster's name or peer URLs.
@@ -39,6 +41,7 @@ rbac:
 # The console and "holdfast history" show who changed a key only if the audit log is enabled. It uses up to 1.1 GB of the volume:
 #   flags:
 #     audit-log: /var/lib/holdfast/audit.log
+# Without authentication, HTTP accepts addresses and the names of the Services and pods. host-whitelist adds others, such as an Ingress's.
 flags: {}
 
 resources:
@@ -52,7 +55,7 @@ storage:
   # Defaults to the cluster's default StorageClass.
   className: ""
 
-# Where the preset keeps its WAL archive. Set className or existingClaim, or for S3:
+# Where the production preset keeps its WAL archive. Set className or existingClaim, or for S3:
 #   flags: {archive: s3://BUCKET/PREFIX, archive-s3-endpoint: https://HOST, archive-s3-region: REGION}
 backups:
   # A StorageClass with ReadWriteMany, on other disks than the members' volumes. The claim outlives the release.
@@ -65,8 +68,8 @@ backups:
   # A Secret whose key "ca.crt" has the private CA of the S3 server.
   s3CaSecret: ""
 
-# With the preset, pods sign in with a service account token for the audience "holdfast". Members take the issuer from their own
-# token, and its keys from the API server. Set this only if they cannot reach the API server, or run an image that cannot do so.
+# With the production preset, pods sign in with a service account token for the audience "holdfast". Members take the issuer from
+# their own token, and its keys from the API server. Set this only if they cannot reach the API server, or run an image that cannot do so.
 # The issuer is added to flags.oidc-issuers, unless an entry there has the username-prefix "k8s:".
 serviceAccountIssuer: ""
 
@@ -92,7 +95,7 @@ tls:
     existingSecret: ""
     # Instead of existingSecret, a cert-manager issuer that supplies ca.crt, such as {name: clients, kind: Issuer}.
     issuerRef: {}
-    # Further names for a certificate from the preset or from issuerRef.
+    # Further names for a generated certificate, or one from issuerRef.
     extraDnsNames: []
     # Require client certificates (mutual TLS).
     requireCertificates: false
@@ -102,7 +105,7 @@ tls:
     existingSecret: ""
     issuerRef: {}
 
-# A Secret with root's password. Without the preset, a post-install job enables authentication if this is set.
+# A Secret with root's password. In a development cluster, a job enables authentication if this is set.
 auth:
   existingSecret: ""
   key: password
@@ -137,7 +140,7 @@ securityContext:
 affinity: {}
 nodeSelector: {}
 tolerations: []
-# With the preset, defaults to a preferred spread across zones.
+# With the production preset, defaults to a preferred spread across zones.
 topologySpreadConstraints: []
 priorityClassName: ""
 

@@ -35,5 +35,8 @@
 {{- if $secrets.encryption }}
 - --encryption-key-file=/etc/holdfast/encryption/{{ .Values.encryption.key }}
 {{- end }}
-{{- include "holdfast.arguments" (include "holdfast.flags" . | fromJson) }}
+{{- $flags := include "holdfast.flags" . | fromJson }}
+{{- /* The flag would replace the variable, which has its names too. */}}
+{{- if include "holdfast.hosts" . }}{{ $flags = omit $flags "host-whitelist" }}{{ end }}
+{{- include "holdfast.arguments" $flags }}
 {{- end -}}

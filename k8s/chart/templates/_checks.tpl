@@ -78,7 +78,7 @@ member's volume. */ -}}
     {{- fail (printf "this upgrade would remove --%s from the members. %s %s to confirmChanges" (join ", --" $changed) $remedy (join ", " $changed)) }}
   {{- end }}
   {{- if and (ne (hasKey $before "initial-encryption") (hasKey $after "initial-encryption")) (not (has "preset" $confirmed)) }}
-    {{- fail (printf "this upgrade would add or remove the preset, which secures only a new cluster. %s preset to confirmChanges" $remedy) }}
+    {{- fail (printf "this upgrade would add or remove the production preset, which applies only to a new cluster. %s preset to confirmChanges" $remedy) }}
   {{- end }}
   {{- $urls := "initial-advertise-peer-urls" }}
   {{- if and (ne (get $before $urls) (get $after $urls)) (not (has $urls $confirmed)) }}
@@ -94,9 +94,10 @@ member's volume. */ -}}
   {{- end }}
   {{- if not (has "encryption-key-file" $confirmed) }}{{ include "holdfast.checkKeys" (list $ . (get $before "encryption-key-file")) }}{{ end }}
 {{- else }}
+  {{- include "holdfast.checkKeptVolumes" . }}
   {{- if and .Release.IsUpgrade (not (has "name" $confirmed)) }}
     {{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
-      {{- if deepEqual .spec.selector.matchLabels (include "holdfast.selector" $ | fromYaml) }}
+      {{- if deepEqual (omit (default dict .spec.selector.matchLabels) (include "holdfast.securedLabel" $)) (include "holdfast.selector" $ | fromYaml) }}
         {{- fail (printf "this upgrade would replace the cluster %s with an empty one named %s. %s name to confirmChanges" .metadata.name $name $remedy) }}
       {{- end }}
     {{- end }}

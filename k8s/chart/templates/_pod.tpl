@@ -48,7 +48,7 @@ resources: {{ toJson .Values.resources }}
 - {name: HOLDFAST_CERT, value: /etc/holdfast/client/tls.crt}
 - {name: HOLDFAST_KEY, value: /etc/holdfast/client/tls.key}
 {{- end }}
-{{- if include "holdfast.production" . }}
+{{- if include "holdfast.secured" . }}
 - {name: HOLDFAST_USER, value: root}
 - {name: HOLDFAST_PASSWORD_FILE, value: /etc/holdfast/auth/{{ .Values.auth.key }}}
 {{- end }}

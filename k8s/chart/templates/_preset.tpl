@@ -4,8 +4,8 @@
 {{- if not .Values.backups }}{{ fail "the value backups is null: remove an empty 'backups:' from your values. If the release predates the preset, upgrade with -f instead of --reuse-values" }}{{ end -}}
 {{- if not (include "holdfast.automatic" .) }}{{ fail "preset=production requires membership.automatic=true" }}{{ end -}}
 true
-{{- else if .Values.preset -}}
-{{- fail (printf "unknown preset %v: use production, or leave it empty" .Values.preset) -}}
+{{- else if and .Values.preset (ne (toString .Values.preset) "development") -}}
+{{- fail (printf "unknown preset %v: use production or development, or leave it empty" .Values.preset) -}}
 {{- end -}}
 {{- end -}}
 
@@ -14,7 +14,7 @@ true
 {{- range $use, $values := dict "client" .Values.tls.client "peer" .Values.tls.peer "auth" .Values.auth "encryption" .Values.encryption }}
 {{- if $values.existingSecret }}
 {{ $use }}: {{ quote $values.existingSecret }}
-{{- else if or $values.issuerRef (include "holdfast.production" $) }}
+{{- else if or $values.issuerRef (include (ternary "holdfast.production" "holdfast.secured" (eq $use "encryption")) $) }}
 {{ $use }}: {{ include "holdfast.name" $ }}-{{ $use }}
 {{- end }}
 {{- end }}
@@ -35,7 +35,7 @@ client: {{ concat $usual (default list .Values.tls.client.extraDnsNames) | toJso
 peer: [{{ quote $pods }}]
 {{- end -}}
 
-{{- /* Empty without the preset, or if flags.archive names another location. */ -}}
+{{- /* Empty without the production preset, or if flags.archive names another location. */ -}}
 {{- define "holdfast.backupClaim" -}}
 {{- if and (include "holdfast.production" .) (not (get (default dict .Values.flags) "archive")) -}}
 {{ .Values.backups.existingClaim | default (printf "%s-backups" (include "holdfast.name" .)) }}
@@ -43,7 +43,6 @@ peer: [{{ quote $pods }}]
 {{- end -}}
 
 {{- define "holdfast.presetFlags" -}}
-initial-root-password-file: /etc/holdfast/auth/{{ .Values.auth.key }}
 initial-encryption: true
 password-min-length: 12
 auto-compaction-retention: 24h
@@ -81,6 +80,7 @@ token-file: /etc/holdfast/kubernetes/token
 {{- define "holdfast.flags" -}}
 {{- $flags := dict }}
 {{- if include "holdfast.production" . }}{{ $flags = include "holdfast.presetFlags" . | fromYaml }}{{ end }}
+{{- if include "holdfast.secured" . }}{{ $_ := set $flags "initial-root-password-file" (print "/etc/holdfast/auth/" .Values.auth.key) }}{{ end }}
 {{- range $flag, $value := .Values.flags }}
 {{- /* Helm passes on a null that has no default to remove. An empty archive selects the claim. */}}
 {{- if not (or (kindIs "invalid" $value) (and (eq $flag "archive") (not $value))) }}

@@ -122,7 +122,7 @@ a bucket needs flags.archive-s3-endpoint, and backups.s3Secret or the flags for 
 {{- end }}
 {{- range $name, $value := pick (ternary .Values.backups dict (kindIs "map" .Values.backups)) "className" "existingClaim" "s3Secret" "s3CaSecret" }}
   {{- if and $value (not $production) }}
-backups.{{ $name }} has no effect without the preset, so it makes no backups: remove it, or install with preset=production
+backups.{{ $name }} has no effect without the production preset, so it makes no backups: remove it, or install with preset=production
   {{- else if and $value (hasPrefix "s3" $name) (not $s3) }}
 backups.{{ $name }} has no effect without a bucket: set flags.archive=s3://BUCKET/PREFIX, or remove it
   {{- else if and $value (not (hasPrefix "s3" $name)) (not (include "holdfast.backupClaim" $)) }}
@@ -130,9 +130,9 @@ backups.{{ $name }} has no effect, because the backups go to flags.archive
   {{- end }}
 {{- end }}
 {{- if and .Values.serviceAccountIssuer (not $production) }}
-serviceAccountIssuer has no effect without the preset: remove it, or install with preset=production
+serviceAccountIssuer has no effect without the production preset: remove it, or install with preset=production
 {{- end }}
-{{- if and $production (not (or .Values.tls.client.existingSecret .Values.tls.client.issuerRef)) }}
+{{- if and (include "holdfast.secured" .) (not (or .Values.tls.client.existingSecret .Values.tls.client.issuerRef)) }}
   {{- with lookup "v1" "Secret" .Release.Namespace (printf "%s-client" (include "holdfast.name" .)) }}
     {{- $certificate := regexFind "[A-Za-z0-9+/=]{200,}" (get .data "tls.crt" | b64dec | nospace) | b64dec }}
     {{- range $.Values.tls.client.extraDnsNames }}

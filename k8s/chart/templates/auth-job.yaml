@@ -1,4 +1,5 @@
-{{- if and .Values.auth.existingSecret (int .Values.replicas) (not (include "holdfast.production" .)) }}
+{{- /* Enables authentication in a cluster that was not secured from the start. */}}
+{{- if and .Values.auth.existingSecret (int .Values.replicas) (not (include "holdfast.secured" .)) }}
 {{- $secrets := pick (include "holdfast.secrets" . | fromYaml) "client" "auth" }}
 apiVersion: batch/v1
 kind: Job

@@ -10,6 +10,7 @@ kind: PersistentVolumeClaim
 metadata:
   name: data-{{ $name }}-0
   {{- include "holdfast.metadata" . | nindent 2 }}
+    {{- include "holdfast.modeLabel" . | nindent 4 }}
   {{- include "holdfast.kept" . | nindent 2 }}
 spec:
   {{- include "holdfast.dataClaim" . | nindent 2 }}

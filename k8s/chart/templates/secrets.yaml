@@ -1,19 +1,23 @@
 {{- /*
-The preset's Secrets. Each is a hook that is rendered only while it is missing, so it is not part of the release:
+The Secrets of a secured cluster. Each is a hook that is rendered only while it is missing, so it is not part of the release:
 no upgrade, rollback or uninstall changes it.
 */}}
-{{- if include "holdfast.production" . }}
+{{- if include "holdfast.secured" . }}
 {{- $name := include "holdfast.name" . }}
 {{- $namespace := .Release.Namespace }}
+{{- $used := include "holdfast.secrets" . | fromYaml }}
 {{- $new := dict }}
 {{- $renewed := list }}
 
 {{- range $use, $values := dict "client" .Values.tls.client "peer" .Values.tls.peer "auth" .Values.auth "encryption" .Values.encryption }}
-{{- if not (or $values.existingSecret $values.issuerRef) }}
+{{- if and (hasKey $used $use) (not (or $values.existingSecret $values.issuerRef)) }}
   {{- $existing := lookup "v1" "Secret" $namespace (printf "%s-%s" $name $use) }}
   {{- if $existing }}
     {{- include "holdfast.checkGenerated" (list $ $use $existing) }}
   {{- else if not (include "holdfast.seesCluster" $) }}
+    {{- if not $.Values.preset }}
+      {{- fail "without access to the cluster, the chart can neither generate Secrets nor see whether an existing cluster is secured. For a dry run, use --dry-run=server. For 'helm template', set auth.existingSecret, and existingSecret or issuerRef under tls.client and tls.peer. For a cluster without them, whether new or existing, add --set preset=development" }}
+    {{- end }}
     {{- /* The dry run of an upgrade can assume that the installation has generated them. */}}
     {{- if not $.Release.IsUpgrade }}
       {{- fail "without access to the cluster, each run would generate different secrets. For a dry run, use --dry-run=server. For 'helm template', set auth.existingSecret, encryption.existingSecret, and existingSecret or issuerRef under tls.client and tls.peer" }}
@@ -41,6 +45,9 @@ no upgrade, rollback or uninstall changes it.
 {{- range $use, $data := $new }}
 {{- if not (has $use $renewed) }}
   {{- $remedy := printf "the Secret %s-%s is missing, and a new one would not match the existing data: restore it from your copy, or set existingSecret" $name $use }}
+  {{- if not (or $.Values.preset (include "holdfast.found" $ | fromJson).secured) }}
+    {{- $remedy = print $remedy ". If the data is from a cluster that was not secured, add --set preset=development" }}
+  {{- end }}
   {{- if or $.Values.restore.enabled $.Values.restore.verify (eq $.Values.clusterState "existing") (lookup "apps/v1" "StatefulSet" $namespace $name) }}
     {{- fail $remedy }}
   {{- end }}

@@ -4,6 +4,7 @@ kind: Service
 metadata:
   name: {{ include "holdfast.name" . }}
   {{- include "holdfast.metadata" . | nindent 2 }}
+    {{- include "holdfast.modeLabel" . | nindent 4 }}
   annotations: {{ toJson .Values.service.annotations }}
 spec:
   type: {{ .Values.service.type }}

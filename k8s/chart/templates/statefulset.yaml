@@ -3,9 +3,10 @@
 {{- $name := include "holdfast.name" . }}
 {{- $secrets := include "holdfast.secrets" . | fromYaml }}
 {{- $annotations := .Values.podAnnotations }}
-{{- if not (include "holdfast.production" .) }}
+{{- if not (include "holdfast.secured" .) }}
 {{- $secrets = omit $secrets "auth" }}
-{{- else if not .Values.serviceMonitor.enabled }}
+{{- end }}
+{{- if and (include "holdfast.production" .) (not .Values.serviceMonitor.enabled) }}
 {{- $annotations = merge (deepCopy (default dict $annotations)) (dict "prometheus.io/scrape" "true" "prometheus.io/port" "2381") }}
 {{- end }}
 {{- if and .Values.tls.client.requireCertificates (not $secrets.client) }}
@@ -27,10 +28,12 @@ spec:
   selector:
     matchLabels:
       {{- include "holdfast.selector" . | nindent 6 }}
+      {{- include "holdfast.modeLabel" . | nindent 6 }}
   template:
     metadata:
       labels:
         {{- include "holdfast.selector" . | nindent 8 }}
+        {{- include "holdfast.modeLabel" . | nindent 8 }}
         {{- /* Scraping by annotations copies pod labels to the metrics. The alerting rules select this one. */}}
         {{- $job := ternary $name (printf "holdfast-%s" $name) (contains "holdfast" $name) }}
         {{- merge (deepCopy (default dict .Values.podLabels)) (dict "job" $job) | toYaml | nindent 8 }}
@@ -79,6 +82,10 @@ spec:
             {{- end }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
+            {{- end }}
+            {{- with include "holdfast.hosts" . }}
+            - {name: MEMBER_ADDRESS, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: ETCD_HOST_WHITELIST, value: {{ quote . }}}
             {{- end }}
           ports:
             - {name: client, containerPort: 2379}

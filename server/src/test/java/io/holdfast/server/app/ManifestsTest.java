@@ -24,8 +24,10 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -37,6 +39,19 @@ class ManifestsTest {
   private static final Path BASE = ROOT.resolve("k8s/base");
   private static final Path DOCKERFILE = ROOT.resolve("src/main/docker/Dockerfile.jvm");
   private static final List<String> PROBES = List.of("started", "ready", "live");
+
+  /** Stands in for /etc/holdfast, where the pod mounts its Secrets. */
+  @TempDir static Path secrets;
+
+  @BeforeAll
+  static void mountSecrets() throws IOException {
+    for (Object volume : list(yaml("statefulset.yaml"), "spec", "template", "spec", "volumes")) {
+      Path mount = Files.createDirectory(secrets.resolve((String) at(volume, "name")));
+      for (String key : List.of("tls.crt", "tls.key", "ca.crt", "password")) {
+        Files.writeString(mount.resolve(key), "content of " + key);
+      }
+    }
+  }
 
   @Test
   void theKustomizationNamesExactlyTheFilesThatAreThere() throws IOException {
@@ -69,6 +84,16 @@ class ManifestsTest {
           "holdfast-" + ordinal + "." + service, options.initialAdvertisePeerUrls().get(0).host());
       assertEquals(service, at(yaml("statefulset.yaml"), "spec", "serviceName"));
     }
+  }
+
+  @Test
+  void theBaseHasTlsAndAuthentication() throws IOException {
+    ServerOptions options = optionsOf("holdfast-0");
+    assertEquals("https://0.0.0.0:2379", options.listenClientUrls().get(0).toString());
+    assertEquals("https://0.0.0.0:2380", options.listenPeerUrls().get(0).toString());
+    List<Object> arguments = list(container(), "args");
+    assertTrue(arguments.contains("--peer-client-cert-auth"));
+    assertTrue(arguments.contains("--initial-root-password-file=/etc/holdfast/auth/password"));
   }
 
   @Test
@@ -134,9 +159,14 @@ class ManifestsTest {
 
   @Test
   void selectorsMatchTheLabels() throws IOException {
-    Map<?, ?> labels = (Map<?, ?>) at(yaml("statefulset.yaml"), "spec", "selector", "matchLabels");
-    assertEquals(Map.of("app.kubernetes.io/name", "holdfast"), labels, "a selector is immutable");
-    assertTrue(podLabels().entrySet().containsAll(labels.entrySet()));
+    Map<?, ?> own = (Map<?, ?>) at(yaml("statefulset.yaml"), "spec", "selector", "matchLabels");
+    assertEquals(
+        Map.of("app.kubernetes.io/name", "holdfast", "holdfast/secured", "true"),
+        own,
+        "a selector is immutable");
+    assertTrue(podLabels().entrySet().containsAll(own.entrySet()));
+    // These also select the pods of a development cluster, over which the base may be applied.
+    Map<String, String> labels = Map.of("app.kubernetes.io/name", "holdfast");
     assertEquals(labels, at(yaml("pod-disruption-budget.yaml"), "spec", "selector", "matchLabels"));
     assertEquals(labels, at(yaml("service-headless.yaml"), "spec", "selector"));
     assertEquals(labels, at(yaml("service-client.yaml"), "spec", "selector"));
@@ -163,7 +193,7 @@ class ManifestsTest {
     assertEquals(at(yaml("statefulset.yaml"), "metadata", "name"), pods.name());
     assertEquals(4, pods.ordinal());
     assertEquals(3, pods.listed());
-    assertEquals("http://holdfast-1.holdfast-peers:2380", pods.peerUrl(1));
+    assertEquals("https://holdfast-1.holdfast-peers:2380", pods.peerUrl(1));
     String refusal = assertThrows(UsageException.class, () -> optionsOf("store")).getMessage();
     assertTrue(refusal.contains("requires the pod's name as --name"), refusal);
   }
@@ -217,7 +247,9 @@ class ManifestsTest {
     for (Object argument : arguments) {
       String[] parts = ((String) argument).replace("$(POD_NAME)", pod).split("=", 2);
       assertTrue(parts[0].startsWith("--"), parts[0]);
-      flags.put(parts[0].substring(2), parts[1]);
+      flags.put(
+          parts[0].substring(2),
+          parts.length == 2 ? parts[1].replace("/etc/holdfast", secrets.toString()) : "true");
     }
     Map<String, String> variables = new HashMap<>();
     for (Object variable : list(container(), "env")) {

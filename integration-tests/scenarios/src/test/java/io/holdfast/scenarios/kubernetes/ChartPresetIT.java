@@ -29,6 +29,7 @@ class ChartPresetIT {
   private static final String OWN_SECRETS =
       "preset=production,auth.existingSecret=root,encryption.existingSecret=keys,"
           + "tls.client.issuerRef.name=clients,tls.peer.existingSecret=peers";
+  private static final String DEVELOPMENT = "preset=development";
   private static final String PRESET = OWN_SECRETS + ",backups.className=shared";
 
   @BeforeAll
@@ -63,8 +64,47 @@ class ChartPresetIT {
   }
 
   @Test
-  void theDefaultsHaveNothingOfThePreset() {
-    assertLacks(render("replicas=3"), "https:", "secret", "archive", "oidc", "marker", "audit");
+  void withoutAPresetTheClusterIsSecuredBeforeItListens() {
+    String manifests = render(OWN_SECRETS + ",preset=,encryption.existingSecret=");
+    assertHas(
+        manifests,
+        "--listen-client-urls=https:",
+        "--peer-client-cert-auth",
+        "--initial-root-password-file=/etc/holdfast/auth/password");
+    assertLacks(manifests, "kind: Job", "encryption", "archive", "oidc", "marker", "audit");
+    // The selector of a cluster that was rendered earlier cannot change.
+    assertLacks(manifests, "holdfast/secured");
+  }
+
+  @Test
+  void renderingDoesNotGuessTheModeOfACluster() {
+    assertRefused("replicas=3", "--set preset=development");
+    assertRefused("tls.peer.existingSecret=peers", "--set preset=development");
+    assertHas(helm(CHART, "replicas=3", "--is-upgrade").err(), "--dry-run=server");
+  }
+
+  @Test
+  void aDevelopmentClusterHasNothingOfTheProductionPreset() {
+    assertLacks(render(DEVELOPMENT), "https:", "secret", "archive", "oidc", "marker", "audit");
+  }
+
+  @Test
+  void aDevelopmentClusterAcceptsItsNamesAndThoseOfTheValues() {
+    String manifests =
+        render(
+            DEVELOPMENT
+                + ",clusterDomain=example.org,flags.host-whitelist=ingress.example,"
+                + "service.annotations.external-dns\\.alpha\\.kubernetes\\.io/hostname=lb.example",
+            "--namespace=shop");
+    assertHas(
+        manifests,
+        ",holdfast,holdfast.shop,holdfast.shop.svc,holdfast.shop.svc.example.org,",
+        ",$(POD_NAME).holdfast-peers.shop.svc,",
+        ",lb.example,ingress.example");
+    assertLacks(manifests, "--host-whitelist");
+    assertLacks(
+        render(DEVELOPMENT + ",extraEnv[0].name=ETCD_HOST_WHITELIST,extraEnv[0].value=*"),
+        "{name: ETCD_HOST_WHITELIST");
   }
 
   @Test
@@ -110,12 +150,12 @@ class ChartPresetIT {
             "backups.className=shared,serviceAccountIssuer=https://a,nameOverride=a,stage=production,"
                 + "ttl=5,reset=true,path.a=b,resources.limit.memory=4Gi,storage.size=16,clusterState=old,"
                 + "membership.stopTimeoutSeconds=0,flags.archive=s3://bucket,flags.logLevel=info,"
-                + "tls.enabled=true,tls.client.existingSecret=client,auth.enabled=false",
+                + "preset=development,tls.enabled=true,tls.client.existingSecret=client,auth.enabled=false",
             "--set-json=image.tag=1.2",
             "--set-string=podDisruptionBudget.enabled=false"),
         "holdfast:1.2",
-        "WARNING: backups.className has no effect without the preset",
-        "WARNING: serviceAccountIssuer has no effect without the preset",
+        "WARNING: backups.className has no effect without the production preset",
+        "WARNING: serviceAccountIssuer has no effect without the production preset",
         "WARNING: nameOverride has no effect",
         "WARNING: stage has no effect",
         "WARNING: resources.limit has no effect",
@@ -134,7 +174,7 @@ class ChartPresetIT {
 
   @Test
   void everyValueOfTheChartIsKnown() {
-    assertLacks(render("replicas=3") + render(PRESET), "WARNING");
+    assertLacks(render(DEVELOPMENT) + render(PRESET), "WARNING");
   }
 
   @Test
@@ -153,11 +193,13 @@ class ChartPresetIT {
     assertRefused("encrpytion.existingSecret=keys", "did you mean encryption?");
     assertRefused("tls.client.existingsecret=client", "did you mean tls.client.existingSecret?");
     assertRefused(PRESET + ",tls.client.requireCertificate=true", "requireCertificates?");
-    assertRefused("auth.enabled=true", "would lack its protection");
+    assertRefused(DEVELOPMENT + ",auth.enabled=true", "would lack its protection");
     assertRefused("replicas=null", "replicas is empty");
     assertRefused(PRESET + ",flags.data-dir=/tmp/data", "flags.data-dir would be lost");
     assertRefused(PRESET + ",flags.wal-dir=/tmp/wal", "flags.wal-dir would be lost");
-    assertHas(render("flags.data-dir=/tmp/data"), "WARNING: flags.data-dir is not on a persistent");
+    assertHas(
+        render(DEVELOPMENT + ",flags.data-dir=/tmp/data"),
+        "WARNING: flags.data-dir is not on a persistent");
     assertRefused(PRESET + ",restore.option=--to-revision=5", "unknown value restore.option");
     String own =
         PRESET
@@ -191,6 +233,7 @@ class ChartPresetIT {
         global: {imageRegistry: example}
         holdfast:
           enabled: true
+          preset: development
           x-team: &team {team: shop}
           podLabels: *team
           replicas: "5"

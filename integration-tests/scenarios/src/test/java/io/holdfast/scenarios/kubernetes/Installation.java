@@ -22,9 +22,12 @@ import java.util.stream.Stream;
 final class Installation implements AutoCloseable {
   static final Path CHECKOUT = Flavor.launcher().getParent();
 
+  /** The commit of the last release. */
+  static final String RELEASE = "88b57932";
+
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-  /** Where the manifests come from. The chart is installed with peer TLS. */
+  /** Where the manifests come from. Clients need no credentials; the chart has peer TLS. */
   enum Form {
     CHART,
     BASE
@@ -105,13 +108,18 @@ final class Installation implements AutoCloseable {
     if (form == Form.CHART) {
       List<String> all =
           new ArrayList<>(List.of("image.tag=" + tag, "tls.peer.existingSecret=peer"));
+      if (imagesByTag.size() == 1 && checkout.equals(CHECKOUT)) {
+        // Upgrades and later installations must find the mode by themselves.
+        all.add("preset=development");
+      }
       all.addAll(List.of(values));
       return helm(String.join(",", all));
     }
+    String components = checkout.equals(CHECKOUT) ? "k8s/development/component" : "";
     Files.writeString(
         copy.resolve("kustomization.yaml"),
-        "resources: [k8s/%s]\nimages: [{name: holdfast, newTag: %s}]\n"
-            .formatted(kustomization, tag));
+        "resources: [k8s/%s]\ncomponents: [%s]\nimages: [{name: holdfast, newTag: %s}]\n"
+            .formatted(kustomization, components, tag));
     return kubectl("apply", "-k", copy.toString());
   }
 

@@ -32,9 +32,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("soak")
 @Execution(ExecutionMode.SAME_THREAD)
 class StatefulSetSoak {
-  /** The last release whose pods did not manage their membership. */
-  private static final String RELEASE = "7829aab4";
-
   /** The usual job for pods with {@code prometheus.io} annotations. */
   private static final String JOB =
       """
@@ -93,7 +90,8 @@ class StatefulSetSoak {
   @EnumSource
   void anInstallationOfTheLastReleaseIsUpgraded(Form form) throws Exception {
     String script = Installation.CHECKOUT.resolve("integration-tests/build-commit.sh").toString();
-    Programs.Outcome built = Programs.run(List.of(script, RELEASE), Map.of(), Duration.ofHours(1));
+    Programs.Outcome built =
+        Programs.run(List.of(script, Installation.RELEASE), Map.of(), Duration.ofHours(1));
     assertEquals(0, built.exitCode(), built.err());
     try (Installation site = new Installation(plane, form, "shop");
         Situations situations = new Situations(site)) {

@@ -1,0 +1,5 @@
+# Removes TLS and authentication from the base, or from the overlay for OpenShift.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  - path: statefulset.yaml
