@@ -17,23 +17,26 @@ is_secured() {
 }
 
 step_no_values() {
-  local before
+  local before reader
   start_over holdfast
   restrict_pods
   # The chart's default image.
   ctr --namespace k8s.io images tag --force {localhost,docker.io/library}"/holdfast:$version"
   touch asking
   keep_reading_anonymously &
+  reader=$!
   helm -n holdfast install holdfast "$CHART" --wait --timeout 10m | tee notes
-  rm asking
-  wait $!
-  expect '^0$' "$(grep -c 200 statuses)"
   sed -n '/^Connect from/,/^$/s/^  //p' notes >block.sh
   # shellcheck source=/dev/null
   . ./block.sh
   await fetch --cacert ca.crt https://localhost:2379/health
   "$root/holdfast" put greeting hello --command-timeout 1m
   is_secured
+  rm asking
+  wait "$reader"
+  expect '^40[013]$' "$(cat statuses)"
+  expect '^0$' "$(grep -c 200 statuses)"
+  echo "observed: $(grep -c ^40 statuses) anonymous reads were refused, and none succeeded"
 
   before=$(member_ids; secrets_hash)
   refused 'would remove --cert-file' helm -n holdfast upgrade holdfast "$CHART" --set preset=development

@@ -10,9 +10,7 @@ service_address() { kubectl -n "$1" get service "$2" -o 'jsonpath={.spec.cluster
 fetch() { curl --silent --show-error --fail --max-time 10 "$@"; }
 metrics() { fetch "$(store get pod "holdfast-$1" -o 'jsonpath={.status.podIP}'):2381/metrics"; }
 
-find_scheme=https
-
-store() {
+find_store() {
   store_address=$(service_address holdfast holdfast)
   secret holdfast-client ca.crt >store-ca.crt
   password=$(secret holdfast-auth password)

@@ -93,6 +93,9 @@ class ClusterModeIT {
       site.install(CURRENT, option);
       site.assertSecured(false);
     }
+    site.run("helm", "rollback", "holdfast", "1");
+    site.install(CURRENT);
+    site.assertSecured(false);
     site.uninstall();
     site.install(CURRENT);
     site.assertSecured(false);
@@ -140,6 +143,24 @@ class ClusterModeIT {
     secured.assertSecured(true);
   }
 
+  @Test
+  void renderedManifestsUpgradeAReleasedCluster() {
+    Site plain = Site.create("rendered-plain");
+    plain.applyRendered(released, "--set=replicas=0");
+    assertRefused(
+        "--set preset=development", () -> plain.applyRendered(CURRENT, "--set=replicas=0"));
+    plain.applyRendered(CURRENT, DEVELOPMENT + ",replicas=0");
+    plain.assertSecured(false);
+
+    Site secured = Site.create("rendered-secured");
+    String values =
+        "--set=replicas=0,auth.existingSecret=root,"
+            + "tls.client.existingSecret=client,tls.peer.existingSecret=peer";
+    secured.applyRendered(released, values);
+    secured.applyRendered(CURRENT, values);
+    secured.assertSecured(true);
+  }
+
   private static void assertRefused(String reason, Executable command) {
     String message = assertThrows(IllegalStateException.class, command).getMessage();
     assertTrue(message.contains(reason), message);
@@ -169,6 +190,14 @@ class ClusterModeIT {
 
     void apply(Path kustomization) {
       run("kubectl", "apply", "-k", kustomization.toString());
+    }
+
+    /** Renders the chart without access to the cluster, as Argo CD does. */
+    void applyRendered(Path k8s, String values) {
+      Path manifests = directory.resolve(namespace + "-manifests");
+      String chart = k8s.resolve("chart").toString();
+      run("helm", "template", "holdfast", chart, values, "--output-dir=" + manifests);
+      run("kubectl", "apply", "--recursive", "--filename=" + manifests);
     }
 
     JsonNode secret(String use) {
