@@ -10,7 +10,7 @@ case ${1:-} in
   kubernetes) test=StatefulSetSoak ;;
   node) exec integration-tests/node/run.sh "${@:2}" ;;
   year) exec integration-tests/year/run.sh "${@:2}" ;;
-  *) echo "usage: $0 alerts | erase | kubernetes | node [STEP...] | upgrade [-Dholdfast.upgrade.from=COMMIT,...] | year [TARBALL]" >&2; exit 2 ;;
+  *) echo "usage: $0 alerts | erase | kubernetes | node [STEP...] | upgrade [-Dholdfast.upgrade.from=COMMIT] | year [TARBALL]" >&2; exit 2 ;;
 esac
 shift
 

@@ -103,7 +103,7 @@ step_released_chart() {
   local before
   start_over holdfast
   mkdir -p released
-  git -C "$root" archive b05476a2 k8s/chart monitoring | tar -x -C released
+  git -C "$root" archive 88b57932 k8s/chart monitoring | tar -x -C released
   write_values
   helm -n holdfast install holdfast released/k8s/chart -f released/k8s/chart/values.yaml -f values.yaml --set "image.tag=$version" --wait --timeout 10m
   before=$(member_ids; secrets_hash; volume_of holdfast-backups)

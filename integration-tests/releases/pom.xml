@@ -12,7 +12,7 @@
 
   <artifactId>holdfast-releases</artifactId>
   <name>Holdfast compatibility with its releases</name>
-  <description>A record of what each release offers, and a check that this build still offers it</description>
+  <description>A record of what the release offers, and a check that this build still offers it</description>
 
   <properties>
     <sigtest.version>2.6</sigtest.version>

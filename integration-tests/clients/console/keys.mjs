@@ -128,13 +128,13 @@ await play({
     await button('Newer').waitFor();
   },
 
-  async 'while a member runs an earlier release, it is deleted in steps'() {
-    const json = {type: 'urn:holdfast:problem:failed-precondition', reason: 'upgrade-all-members'};
+  async 'if the store refuses one revision, it is deleted in steps'() {
+    const json = {type: 'urn:holdfast:problem:invalid-argument', reason: 'invalid-rollout', detail: 'too many keys'};
     await page.route('**/api/v1/apply', route => route.fulfill({status: 400, json}), {times: 1});
     await open('folder/large/');
     await button('Delete folder').click();
     await button('Delete', dialog).click();
-    await see('too large for one transaction, and a member still runs an earlier release');
+    await see('cannot be written in one revision: too many keys');
     assert.equal((await entries('large/')).length, 130);
     await confirm('Apply in batches');
     assert.deepEqual(await entries('large/'), []);

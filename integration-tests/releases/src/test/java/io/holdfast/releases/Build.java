@@ -94,11 +94,8 @@ record Build(Path root) {
     return Files.exists(reduced) ? reduced : module.resolve("pom.xml");
   }
 
-  /** The class path of the client commands: the client jar, in releases that have one. */
+  /** The class path of the client commands: the client jar. */
   List<Path> clientJars() throws IOException {
-    if (!Files.exists(root.resolve("server/target/classes/" + CLIENT_JAR + ".class"))) {
-      return serverJars();
-    }
     synchronized (CLIENT_JARS) {
       if (!CLIENT_JARS.containsKey(root)) {
         Path jar = root.resolve("server/target/releases-client.jar");

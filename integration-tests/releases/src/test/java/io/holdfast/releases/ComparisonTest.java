@@ -1,8 +1,6 @@
 package io.holdfast.releases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,37 +81,6 @@ class ComparisonTest {
     Facts read = Facts.read(directory.resolve("facts.txt"));
     assertEquals(facts.names(), read.names());
     assertEquals(List.of(), facts.brokenIn(read));
-  }
-
-  @Test
-  void aCorrectionAllowsOneDifferenceForAsLongAsItExists() {
-    Corrections corrections = Corrections.parse(List.of("# note", "r/flags: a is lost // wrong"));
-    assertEquals(
-        List.of("r/flags: b is lost"),
-        corrections.uncorrected("r/flags", List.of("a is lost", "b is lost")));
-    assertEquals("", Report.of("r/flags", List.of("a is lost"), corrections));
-    assertEquals(
-        "These corrections match no difference; remove them from"
-            + " integration-tests/releases/corrections.txt:\nr/flags: a is lost",
-        Report.of("r/flags", List.of(), corrections));
-    assertEquals(List.of("r/flags: a is lost"), corrections.outside(List.of("r/options")));
-  }
-
-  @Test
-  void aScenarioThatStopsFailsWhateverIsCorrected() {
-    Corrections corrections =
-        Corrections.parse(List.of("r/s: a is lost // wrong", "r/s: later is lost // wrong"));
-    List<String> lines =
-        Report.ofStopped("r/s", List.of("a is lost"), corrections, "why").lines().toList();
-    assertEquals(2, lines.size(), lines.toString());
-    assertEquals("r/s stopped early: why", lines.get(0));
-    assertTrue(lines.get(1).contains("Make this step work again"), lines.get(1));
-  }
-
-  @Test
-  void aCorrectionNeedsAReason() {
-    assertThrows(
-        IllegalArgumentException.class, () -> Corrections.parse(List.of("r/flags: a is lost // ")));
   }
 
   private static List<String> breaks(String released, String present) throws IOException {

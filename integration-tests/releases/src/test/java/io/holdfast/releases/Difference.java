@@ -1,9 +1,7 @@
 package io.holdfast.releases;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -14,7 +12,6 @@ import java.util.regex.Pattern;
  * @param is null if the value is lost
  */
 record Difference(String name, String path, JsonNode was, JsonNode is) {
-  private static final int NAME_LENGTH = 72;
   private static final int VALUE_LENGTH = 120;
 
   /** How much of two long values is shown before the first character that differs. */
@@ -25,10 +22,7 @@ record Difference(String name, String path, JsonNode was, JsonNode is) {
       Pattern.compile(
           " @(until|keep|id|hex|prose|match|vary|mask|begins|unordered)\\b(?:[^\\s']|'[^']*')*+");
 
-  /**
-   * The line that is printed, and that a correction has to match. If it leaves anything out, it
-   * ends with a hash of the whole, so that it stands for this difference only.
-   */
+  /** Returns the line that is printed, and that {@link Breaks} are matched against. */
   String line() {
     String before = was.toString();
     String after = is == null ? "" : is.toString();
@@ -36,12 +30,11 @@ record Difference(String name, String path, JsonNode was, JsonNode is) {
     int[] present = after.codePoints().toArray();
     boolean fits = Math.max(old.length, present.length) <= VALUE_LENGTH;
     int from = fits ? 0 : Math.max(0, Arrays.mismatch(old, present) - CONTEXT);
-    String brief = line(briefName(), excerpt(old, from), excerpt(present, from));
-    String whole = line(name, before, after);
-    return brief.equals(whole) ? brief : brief + " [" + hash(whole) + "]";
+    return line(excerpt(old, from), excerpt(present, from));
   }
 
-  private String line(String fact, String before, String after) {
+  private String line(String before, String after) {
+    String fact = RECORDING.matcher(name).replaceAll("");
     String subject = path.isEmpty() ? fact : fact + ": " + path;
     if (is == null) {
       return subject + " is lost" + (was.isBoolean() ? "" : " (was " + before + ")");
@@ -49,27 +42,10 @@ record Difference(String name, String path, JsonNode was, JsonNode is) {
     return subject + " changed from " + before + " to " + after;
   }
 
-  private String briefName() {
-    if (name.length() <= NAME_LENGTH) {
-      return name;
-    }
-    String words = RECORDING.matcher(name).replaceAll("");
-    if (words.length() <= NAME_LENGTH) {
-      return words + " ...";
-    }
-    // A name of few words, such as that of a class, is not recognized by its first word.
-    int end = words.lastIndexOf(' ', NAME_LENGTH);
-    return words.substring(0, end < NAME_LENGTH / 2 ? NAME_LENGTH : end) + " ...";
-  }
-
   private static String excerpt(int[] text, int from) {
     int length = Math.min(VALUE_LENGTH, text.length - from);
     return (from > 0 ? "..." : "")
         + new String(text, from, length)
         + (from + length < text.length ? "..." : "");
-  }
-
-  private static String hash(String text) {
-    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString().substring(0, 8);
   }
 }

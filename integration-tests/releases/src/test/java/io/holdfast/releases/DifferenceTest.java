@@ -1,14 +1,13 @@
 package io.holdfast.releases;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A printed line is short, and still stands for one difference only. */
+/** A printed line is short. */
 @Tag("unit")
 class DifferenceTest {
   private static final String LONG = "x".repeat(300);
@@ -18,27 +17,12 @@ class DifferenceTest {
     String context = "..." + "x".repeat(30);
     assertEquals(
         "step changed from " + context + "old\" to " + context + "new\"",
-        withoutHash(changed(LONG + "old", LONG + "new")));
+        changed(LONG + "old", LONG + "new"));
   }
 
   @Test
-  void whatIsLeftOutStillTellsLinesApart() {
-    String one = changed("a", "b" + LONG + "1");
-    String other = changed("a", "b" + LONG + "2");
-    assertEquals(withoutHash(one), withoutHash(other));
-    assertNotEquals(one, other);
-    assertNotEquals(lost("client put " + LONG + "1"), lost("client put " + LONG + "2"));
-  }
-
-  @Test
-  void aLongStepIsShortened() {
-    assertEquals(
-        "metrics @at=B ...: a is lost",
-        withoutHash(lost("metrics @until='a b' @at=B @until=" + LONG)));
-    assertEquals(
-        "application" + " word".repeat(12) + " ...: a is lost",
-        withoutHash(lost("application" + " word".repeat(80))));
-    assertEquals("metrics @until=a: a is lost", lost("metrics @until=a"));
+  void aStepIsShownWithoutTheModifiersThatOnlyRecordIt() {
+    assertEquals("metrics @at=B: a is lost", lost("metrics @until='a b' @at=B @until=" + LONG));
   }
 
   @Test
@@ -54,9 +38,5 @@ class DifferenceTest {
 
   private static String lost(String step) {
     return new Difference(step, "a", BooleanNode.TRUE, null).line();
-  }
-
-  private static String withoutHash(String line) {
-    return line.replaceFirst(" \\[[0-9a-f]{8}]$", "");
   }
 }

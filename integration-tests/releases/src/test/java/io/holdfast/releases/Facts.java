@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -68,6 +70,21 @@ final class Facts {
     some.values.putAll(values);
     some.values.keySet().retainAll(names);
     return some;
+  }
+
+  /** Returns these facts under other names. */
+  Facts renamed(UnaryOperator<String> change) {
+    Facts renamed = new Facts();
+    values.forEach((name, value) -> renamed.put(change.apply(name), value));
+    return renamed;
+  }
+
+  /** Returns a copy in which {@code edit} has changed each value. */
+  Facts edited(BiConsumer<String, JsonNode> edit) {
+    Facts copy = new Facts();
+    values.forEach((name, value) -> copy.put(name, value.deepCopy()));
+    copy.values.forEach(edit);
+    return copy;
   }
 
   void write(Path file) throws IOException {

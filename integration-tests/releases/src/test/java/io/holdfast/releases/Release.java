@@ -15,7 +15,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/** The record of one release: a directory below {@code records}. */
+/** The record of a release: a directory below {@code records}, or below {@code stored-data}. */
 record Release(Path directory) {
   /** The scenario that starts with the files that the release wrote. */
   static final String READS_DATA = "data";
@@ -43,8 +43,13 @@ record Release(Path directory) {
     return new Release(Build.module().resolve("records").resolve(name));
   }
 
-  static List<Release> all() throws IOException {
-    return list(Build.module().resolve("records")).stream().map(Release::new).toList();
+  /** Returns the one release with which builds are compared. */
+  static Release current() throws IOException {
+    List<Path> records = list(Build.module().resolve("records"));
+    if (records.size() != 1) {
+      throw new IllegalStateException("expected one record, but found " + records);
+    }
+    return new Release(records.get(0));
   }
 
   static List<Path> list(Path folder) throws IOException {
@@ -57,9 +62,9 @@ record Release(Path directory) {
     return file.getFileName().toString().replaceFirst("\\.\\w+$", "");
   }
 
-  /** How messages and corrections name a part of it. */
-  String part(String name) {
-    return directory.getFileName() + "/" + name;
+  /** The words of its {@link Manual}. */
+  Path manual() {
+    return directory.resolve("manual.txt");
   }
 
   Path signatures(Artifact library) {
@@ -70,7 +75,7 @@ record Release(Path directory) {
     return directory.resolve(examination + ".txt");
   }
 
-  /** What the chart rendered. Releases that were recorded without the chart lack the file. */
+  /** What the chart rendered. */
   Path manifests() {
     return directory.resolve("chart/manifests.txt");
   }

@@ -33,6 +33,7 @@ class ReleaseRecorder {
     assertFalse(
         Files.exists(release.directory()), release.directory() + " exists; delete it first");
 
+    Manual.of(build.root()).write(draft.manual());
     for (Artifact library : Artifact.LIBRARIES) {
       Signatures.record(build, library, draft.signatures(library));
     }
@@ -46,14 +47,6 @@ class ReleaseRecorder {
             .map(file -> () -> recordScenario(build, file, draft)));
     assertEquals(List.of(), withoutStep(draft), "add a step for each of these to a scenario");
     copy(draft.directory(), release.directory());
-  }
-
-  /** Adds the chart to a record that was made without it. The release need not be built. */
-  @Test
-  void recordChart() throws IOException {
-    Release release = Release.named(property("holdfast.release"));
-    assertTrue(Files.exists(release.directory()), release.directory() + " is missing");
-    Chart.record(new Build(Path.of(property("holdfast.release.build"))), release, scratch);
   }
 
   private static String property(String name) {

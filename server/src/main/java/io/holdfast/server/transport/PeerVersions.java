@@ -86,7 +86,7 @@ final class PeerVersions {
         + " runs a release below the cluster's feature level "
         + required.number()
         + (required == FeatureLevel.FLOOR
-            ? ", which has no rolling upgrade: stop all members that run it, and start them with this release"
+            ? ", and has no rolling upgrade: restart all members together with the new release"
             : ": upgrade that member");
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.error.EtcdError;
@@ -81,6 +82,7 @@ class ReleasedDataTest {
       refused(() -> put(ann, "config/billing/rate"));
       refused(() -> get(ann, "config/billing/other", 0));
       put(ann, "config/shop/greeting");
+      assertEquals(FeatureLevel.FLOOR, FeatureLevelTest.level(member));
       Caller rootUser = signedIn(member, "root", "geheim");
       KeyValueService root = member.keyValues().as(rootUser);
       assertEquals("new", get(root, "config/shop/greeting", 0));

@@ -49,8 +49,8 @@ class PeerVersionsTest {
       assertTrue(versions.isTooOld(2), old);
     }
     assertEquals(
-        "member 2 runs a release below the cluster's feature level 11, which has no rolling"
-            + " upgrade: stop all members that run it, and start them with this release",
+        "member 2 runs a release below the cluster's feature level 11, and has no rolling"
+            + " upgrade: restart all members together with the new release",
         versions.refusal(2));
     assertFalse(versions.isTooOld(3), "only a member's own word counts against it");
     versions.called(2, Optional.of("2=" + FeatureLevel.LATEST.mark("3.7.0")));

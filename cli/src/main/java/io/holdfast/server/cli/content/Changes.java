@@ -172,8 +172,7 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
       applied =
           Administration.of(store).rollouts().apply(all.stream().map(Change::conditional).toList());
     } catch (HoldfastException failed) {
-      if (failed.errorState() == ErrorState.NOT_SUPPORTED
-          || failed.reason() == ErrorReason.UPGRADE_REQUIRED) {
+      if (failed.errorState() == ErrorState.NOT_SUPPORTED) {
         return OptionalLong.empty();
       }
       throw failed;

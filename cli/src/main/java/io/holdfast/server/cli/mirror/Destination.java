@@ -129,7 +129,7 @@ final class Destination {
     return switch (refused.errorState()) {
       case NOT_SUPPORTED, INVALID_ARGUMENT, MESSAGE_TOO_LARGE, INVALID_AUTHORISATION -> true;
       case PERMISSION_DENIED -> refused.reason() == ErrorReason.OTHER;
-      default -> refused.reason() == ErrorReason.UPGRADE_REQUIRED;
+      default -> false;
     };
   }
 

@@ -1,7 +1,6 @@
 package io.holdfast.scenarios.upgrade;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.harness.Flavor;
@@ -15,15 +14,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The features that need a feature level, requested from one member with the command line. */
+/** Features with log entries or records of their own, requested with the command line. */
 final class Features {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Pattern READ_ONLY_ID = Pattern.compile("7ead0000[0-9a-f]{8}");
-
   private static final String SET_SCHEMA = "schema set numbers/ -";
-
-  /** A command, and the name of its feature in a refusal. */
-  private record Request(String feature, String command) {}
 
   private final MemberProcess asked;
   private final String name;
@@ -36,75 +31,46 @@ final class Features {
   Features(MemberProcess asked, String name) {
     this.asked = asked;
     this.name = name;
-    succeeds("role add " + name);
   }
 
-  private List<Request> requests() {
+  /** The read-only member, which never starts, is removed again. */
+  void request() {
     String peerUrl = "http://127.0.0.1:" + Ports.free(1).get(0);
-    return List.of(
-        new Request("tenants", "tenant set " + name + " --prefix=" + name + "/ --owner=" + name),
-        new Request("included roles", "role include " + name + " app"),
-        new Request("encryption at rest", "encryption add " + Ledger.PREFIX),
-        new Request(
-            "read-only members", "member add " + name + " --read-only --peer-urls=" + peerUrl));
-  }
-
-  /** Each refusal names the feature and the old member, and leaves nothing behind. */
-  void assertRefusedBecauseOf(MemberProcess old) {
-    for (Request request : requests()) {
-      assertRefused(request, old);
-    }
-    assertFalse(succeeds("tenant list").contains(name));
-    assertFalse(succeeds("role get " + name).contains("app"));
-    assertFalse(succeeds("encryption status").contains(Ledger.PREFIX));
-    assertFalse(READ_ONLY_ID.matcher(succeeds("member list")).find());
-  }
-
-  private void assertRefused(Request request, MemberProcess old) {
-    Outcome outcome = run(request.command());
-    System.out.println(request.command() + ": " + outcome.err().strip());
-    assertEquals(1, outcome.exitCode(), outcome::toString);
-    assertTrue(outcome.err().contains(request.feature()), outcome::toString);
-    assertTrue(outcome.err().contains("member " + old.name() + " ("), outcome::toString);
-    assertFalse(outcome.err().contains("member " + asked.name() + " ("), outcome::toString);
-  }
-
-  void assertSchemaIsRefusedBecauseOf(MemberProcess old) {
-    assertRefused(new Request("schemas", SET_SCHEMA), old);
-  }
-
-  void setSchema() {
-    succeeds(SET_SCHEMA);
-  }
-
-  void assertSchemaIsEnforcedBy(MemberProcess member) {
-    Outcome outcome = run(member, "put numbers/a ten");
-    System.out.println(member.name() + ": " + outcome.err().strip());
-    assertTrue(outcome.err().contains("schema violation"), outcome::toString);
-  }
-
-  /** All take effect. The read-only member, which never starts, is removed again. */
-  void assertAccepted() {
-    for (Request request : requests()) {
-      succeeds(request.command());
-      System.out.println(request.command() + ": accepted");
-    }
-    assertTrue(succeeds("tenant list").contains(name));
-    assertTrue(succeeds("role get " + name).contains("app"));
-    assertTrue(succeeds("encryption status").contains(Ledger.PREFIX));
-    Matcher added = READ_ONLY_ID.matcher(succeeds("member list"));
+    List.of(
+            "role add " + name,
+            "tenant set " + name + " --prefix=" + name + "/ --owner=" + name,
+            "role include " + name + " app",
+            "encryption add " + Ledger.PREFIX,
+            SET_SCHEMA,
+            "application create broker",
+            "application create shop --use broker",
+            "put config/shop/size 7",
+            "member add " + name + " --read-only --peer-urls=" + peerUrl)
+        .forEach(command -> succeeds(asked, command));
+    Matcher added = READ_ONLY_ID.matcher(succeeds(asked, "member list"));
     assertTrue(added.find());
-    succeeds("member remove " + added.group());
+    succeeds(asked, "member remove " + added.group());
   }
 
-  private String succeeds(String command) {
-    Outcome outcome = run(command);
+  void assertInEffectOn(MemberProcess member) {
+    assertPrints(member, "tenant list", name);
+    assertPrints(member, "role get " + name, "app");
+    assertPrints(member, "encryption status", Ledger.PREFIX);
+    assertPrints(member, "application describe shop", "broker");
+    assertPrints(member, "config history shop", "size");
+    Outcome refused = run(member, "put numbers/a ten");
+    assertTrue(refused.err().contains("schema violation"), refused::toString);
+  }
+
+  private static void assertPrints(MemberProcess member, String command, String text) {
+    String printed = succeeds(member, command);
+    assertTrue(printed.contains(text), () -> member.name() + ": " + command + ": " + printed);
+  }
+
+  private static String succeeds(MemberProcess member, String command) {
+    Outcome outcome = run(member, command);
     assertEquals(0, outcome.exitCode(), () -> command + ": " + outcome);
     return outcome.out();
-  }
-
-  private Outcome run(String command) {
-    return run(asked, command);
   }
 
   private static Outcome run(MemberProcess member, String command) {

@@ -26,49 +26,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * docs/operations/upgrading.md under load: two members of an earlier commit go to today's program
- * and back, then all three go forward. Each leads once after each change. Features are requested
- * half way and at the end.
- */
+/** The procedures of docs/operations/upgrading.md, with the real programs of earlier commits. */
 @Tag("soak")
 class RollingUpgradeSoak {
-  private static final String RELEASES = "aa925a8,7829aab4";
-  private static final String KEY_FLAG = "--encryption-key-file";
+  private static final String RELEASE = System.getProperty("holdfast.upgrade.from", "88b57932");
+  private static final String BELOW_THE_FLOOR = "afa2e2f5";
   private static final String LEVEL = "holdfast_cluster_feature_level";
-  private static final int LATEST_LEVEL = 9;
+  private static final int FLOOR = 11;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @TempDir private Path directory;
 
-  static List<String> commits() {
-    return List.of(System.getProperty("holdfast.upgrade.from", RELEASES).split(",", -1));
-  }
-
-  @ParameterizedTest
-  @MethodSource("commits")
-  void nothingIsLostForwardOrBack(String commit) throws IOException {
-    String launcher = build(commit);
-    String keys = KEY_FLAG + "=" + keyFile();
-    // Encryption came with level 3, the last one before schemas.
-    boolean levelThree = output(launcher, "server", "--help").contains(KEY_FLAG);
-    List<String> earlier =
-        levelThree ? List.of(launcher, "server", keys) : List.of(launcher, "server");
+  /**
+   * Under load, two members go to this build and back, and then all three go forward. Each leads
+   * once after each change. Features are requested halfway and at the end.
+   */
+  @Test
+  void nothingIsLostForwardOrBack() throws IOException {
+    String keys = "--encryption-key-file=" + keyFile();
+    List<String> released = List.of(build(RELEASE), "server", keys);
     List<String> today = List.of(Flavor.launcher().toString(), "server", keys);
-    try (Cluster cluster =
-        Cluster.prepare(
-            Flavor.HOLDFAST,
-            3,
-            directory,
-            "--snapshot-count=100",
-            "--snapshot-catchup-entries=20",
-            "--corrupt-check-time=3s",
-            "--bcrypt-cost=4")) {
-      cluster.members().forEach(member -> member.runBy(earlier));
+    try (Cluster cluster = prepare(released)) {
       cluster.start();
       addUsersAndLease(cluster);
       try (Connection store = connect(cluster.endpoints(), "app");
@@ -77,31 +58,65 @@ class RollingUpgradeSoak {
         for (int index : List.of(0, 1)) {
           replace(cluster, cluster.member(index), today, ledger);
         }
-        Features halfWay = new Features(cluster.member(0), "halfway");
-        if (levelThree) {
-          halfWay.assertAccepted();
-        } else {
-          halfWay.assertRefusedBecauseOf(cluster.member(2));
-        }
-        halfWay.assertSchemaIsRefusedBecauseOf(cluster.member(2));
+        Features halfway = new Features(cluster.member(0), "halfway");
+        halfway.request();
+        cluster.members().forEach(halfway::assertInEffectOn);
         verifyAll(cluster, ledger);
         for (int index : List.of(1, 0)) {
-          replace(cluster, cluster.member(index), earlier, ledger);
+          replace(cluster, cluster.member(index), released, ledger);
         }
+        cluster.members().forEach(halfway::assertInEffectOn);
         for (MemberProcess member : cluster.members()) {
           replace(cluster, member, today, ledger);
         }
-        cluster.members().forEach(RollingUpgradeSoak::awaitLatestLevel);
-        assertRollbackIsRefused(cluster, earlier);
-        replace(cluster, cluster.member(0), today, ledger);
-        Features upgraded = new Features(cluster.member(0), "upgraded");
-        upgraded.assertAccepted();
-        upgraded.setSchema();
-        replace(cluster, cluster.member(1), today, ledger);
-        cluster.members().forEach(upgraded::assertSchemaIsEnforcedBy);
+        cluster.members().forEach(halfway::assertInEffectOn);
         verifyAll(cluster, ledger);
       }
     }
+  }
+
+  @Test
+  void anEarlierReleaseIsRefusedUntilAllMembersRestartTogether() throws IOException {
+    String keys = "--encryption-key-file=" + keyFile();
+    List<String> today = List.of(Flavor.launcher().toString(), "server", keys);
+    try (Cluster cluster = prepare(List.of(build(BELOW_THE_FLOOR), "server", keys))) {
+      cluster.start();
+      addUsersAndLease(cluster);
+      try (Connection store = connect(cluster.endpoints(), "app");
+          Ledger ledger = new Ledger(store)) {
+        ledger.awaitWrites(300);
+        MemberProcess first = cluster.member(0);
+        first.terminate(PATIENCE);
+        first.runBy(today).start();
+        Await.until(
+            () -> first.log().contains("restart all members together"),
+            PATIENCE,
+            cluster::logTails);
+        ledger.awaitWrites(300);
+        cluster.members().forEach(member -> member.terminate(PATIENCE));
+        cluster.members().forEach(member -> member.runBy(today).start());
+        cluster.members().forEach(member -> member.awaitReady(PATIENCE));
+        verifyAll(cluster, ledger);
+        cluster.members().forEach(member -> assertEquals(FLOOR, member.metric(LEVEL)));
+        Features upgraded = new Features(first, "upgraded");
+        upgraded.request();
+        cluster.members().forEach(upgraded::assertInEffectOn);
+      }
+    }
+  }
+
+  private Cluster prepare(List<String> program) throws IOException {
+    Cluster cluster =
+        Cluster.prepare(
+            Flavor.HOLDFAST,
+            3,
+            directory,
+            "--snapshot-count=100",
+            "--snapshot-catchup-entries=20",
+            "--corrupt-check-time=3s",
+            "--bcrypt-cost=4");
+    cluster.members().forEach(member -> member.runBy(program));
+    return cluster;
   }
 
   private static String build(String commit) {
@@ -121,32 +136,6 @@ class RollingUpgradeSoak {
     Outcome outcome = Programs.run(List.of(command), Flavor.HOLDFAST.environment(), PATIENCE);
     assertEquals(0, outcome.exitCode(), outcome.err());
     return outcome.out();
-  }
-
-  private static void awaitLatestLevel(MemberProcess member) {
-    Await.until(
-        () -> member.metric(LEVEL) == LATEST_LEVEL,
-        PATIENCE,
-        () -> member.name() + " is at feature level " + member.metric(LEVEL));
-  }
-
-  /** Leaves the first member running the earlier program, outside the cluster. */
-  private static void assertRollbackIsRefused(Cluster cluster, List<String> earlier) {
-    MemberProcess member = cluster.member(0);
-    member.terminate(PATIENCE);
-    member.runBy(earlier).start();
-    String reason = "the cluster is at feature level " + LATEST_LEVEL + ": upgrade that member";
-    Await.until(
-        () -> member.log().contains(reason) && cluster.member(1).log().contains(reason),
-        PATIENCE,
-        cluster::logTails);
-    member
-        .log()
-        .lines()
-        .filter(line -> line.contains(reason))
-        .limit(1)
-        .forEach(System.out::println);
-    Await.until(() -> member.metric("etcd_server_has_leader") == 0, PATIENCE, member::log);
   }
 
   private static void verifyAll(Cluster cluster, Ledger ledger) {

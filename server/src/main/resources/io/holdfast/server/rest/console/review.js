@@ -443,9 +443,7 @@ async function writeAtOnce(changes, headers, mayUpload) {
     await postInParts('apply', {}, request, headers);
     return undefined;
   } catch (refusal) {
-    if (refusal.type === 'upgrade-all-members') {
-      return 'The changes are too large for one transaction, and a member still runs an earlier release.';
-    } else if (refusal.type === 'invalid-rollout') {
+    if (refusal.type === 'invalid-rollout') {
       return `The changes cannot be written in one revision: ${refusal.problem.detail}.`;
     }
     throw refusal;
