@@ -132,16 +132,6 @@ final class AuthOptionsReader {
           Flags.OIDC_CLIENT_ID,
           "required with --oidc-issuer-url: set it to the audience of the tokens");
     }
-    Map<String, List<String>> roles = new LinkedHashMap<>();
-    for (String pair : values.words(Flags.OIDC_GROUP_ROLES)) {
-      int equals = pair.lastIndexOf('=');
-      if (equals < 1 || equals == pair.length() - 1) {
-        throw values.unusable(Flags.OIDC_GROUP_ROLES, "expected GROUP=ROLE, not \"" + pair + "\"");
-      }
-      roles
-          .computeIfAbsent(pair.substring(0, equals).strip(), group -> new ArrayList<>())
-          .add(pair.substring(equals + 1).strip());
-    }
     try {
       return Optional.of(
           new OpenIdOptions(
@@ -150,7 +140,7 @@ final class AuthOptionsReader {
               values.text(Flags.OIDC_USERNAME_CLAIM),
               values.text(Flags.OIDC_USERNAME_PREFIX),
               values.text(Flags.OIDC_GROUPS_CLAIM),
-              roles,
+              GroupRoles.read(values),
               file(Flags.OIDC_CA_FILE),
               file(Flags.OIDC_TOKEN_FILE),
               listed));

@@ -233,6 +233,15 @@ final class ConfigFile {
       throw new UsageException(path + ": " + written + " must be a scalar value, not a mapping");
     }
     if (value instanceof List<?> list) {
+      if (flag.equals(TlsFlags.PEER_CERT_ALLOWED_CN)
+          && list.stream().anyMatch(name -> String.valueOf(name).contains(","))) {
+        throw new UsageException(
+            path
+                + ": "
+                + written
+                + ": a comma separates common names, so each part would be accepted; list them"
+                + " separately, or use --peer-cert-allowed-hostname");
+      }
       return list.stream()
           .filter(Objects::nonNull)
           .map(String::valueOf)

@@ -318,7 +318,8 @@ public final class Flags {
           "oidc-group-roles",
           new FlagType.Text("group=role,..."),
           "",
-          "Mapping from OIDC groups to roles. Unmapped groups grant nothing.");
+          "Mapping from OIDC groups to roles. Unmapped groups grant nothing. Write a group with"
+ + " commas or equals signs in double quotes.");
   public static final Flag OIDC_GROUPS_CLAIM =
       used(
           Group.SECURITY,
