@@ -4,6 +4,7 @@ import io.holdfast.server.member.config.Heap;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.config.MemberEnvironment;
 import io.holdfast.server.member.duty.Duties;
+import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.opening.OpenedStorage;
 import io.holdfast.server.member.opening.Resources;
 import io.holdfast.server.member.replica.Replica;
@@ -52,6 +53,12 @@ record Stages(Replica replica, UseCases useCases, Duties duties, List<OpenIdToke
     UseCases useCases = new UseCases(replica, tokens.own(), tokens.issuers(), resources);
     FeatureContext context = new FeatureContext(replica, useCases, resources);
     features.forEach(feature -> feature.install(context));
+    if (!tokens.issuers().isEmpty()) {
+      context.add(
+          Duty.class,
+          Duty.atEveryTick(
+              "OIDC keys", now -> tokens.issuers().forEach(OpenIdTokens::refreshIfDue)));
+    }
     return new Stages(
         replica, useCases, new Duties(replica, useCases, resources), tokens.issuers());
   }

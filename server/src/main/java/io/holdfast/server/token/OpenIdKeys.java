@@ -41,6 +41,7 @@ final class OpenIdKeys {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long AGE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int BYTES_MAX = 1 << 20;
   private static final String CONFIGURATION = "/.well-known/openid-configuration";
 
@@ -53,6 +54,7 @@ final class OpenIdKeys {
   private volatile Map<String, Object> discovered = Map.of();
   private CompletableFuture<Void> fetching = CompletableFuture.completedFuture(null);
   private volatile long askedAtNanos;
+  private volatile boolean failed;
 
   private OpenIdKeys(OpenIdOptions options, HttpClient client, LongSupplier nanoTime) {
     this.options = options;
@@ -111,10 +113,14 @@ final class OpenIdKeys {
 
   /** What is known now. */
   List<JsonWebKey> known() {
-    if (nanoTime.getAsLong() - askedAtNanos > AGE_NANOS_MAX) {
+    return keys;
+  }
+
+  /** Starts a fetch an hour after one that succeeded, and a minute after one that failed. */
+  void refreshIfDue() {
+    if (nanoTime.getAsLong() - askedAtNanos >= (failed ? RETRY_NANOS : AGE_NANOS_MAX)) {
       refresh();
     }
-    return keys;
   }
 
   /** An endpoint from the discovery document; empty if it is unknown or not secure. */
@@ -248,6 +254,7 @@ final class OpenIdKeys {
   private void learn(String text) {
     try {
       keys = List.copyOf(new JsonWebKeySet(text).getJsonWebKeys());
+      failed = false;
     } catch (JoseException unreadable) {
       throw new IllegalStateException("its key set (JWKS) is invalid", unreadable);
     }
@@ -266,6 +273,7 @@ final class OpenIdKeys {
   }
 
   private Void complain(Throwable failure) {
+    failed = true;
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     LOGGER.log(
         System.Logger.Level.WARNING,

@@ -109,6 +109,11 @@ public final class OpenIdTokens {
     return keys.discover();
   }
 
+  /** Starts to fetch the issuer's keys if that is due. The member calls it periodically. */
+  public void refreshIfDue() {
+    keys.refreshIfDue();
+  }
+
   /** Logs why a valid token grants nothing. */
   public void reportNoRole(String token) {
     unverified(token)

@@ -19,6 +19,9 @@ import io.holdfast.server.token.TestIssuer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jose4j.jwt.NumericDate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class OutsideUsersTest {
   @TempDir Path directory;
   private final Caller nobody = Caller.ANONYMOUS;
+  private final AtomicLong ahead = new AtomicLong();
   private TestIssuer issuer;
   private Member member;
 
@@ -42,7 +46,8 @@ class OutsideUsersTest {
         Member.start(
             MemberConfig.builder("default", directory)
                 .auth(new AuthOptions(300, 4, 0, Optional.empty(), List.of(issuer.options())))
-                .build());
+                .build(),
+            Environments.aheadBy(ahead));
     await(member.joined());
     await(member.auth().roleAdd(nobody, "shop"));
     await(
@@ -95,6 +100,30 @@ class OutsideUsersTest {
     await(member.auth().userAdd(caller("eve", "admins"), "oidc:ann", "", true));
     await(member.auth().userGrantRole(caller("eve", "admins"), "oidc:ann", "shop"));
     put(caller("ann"), "shop/a");
+  }
+
+  @Test
+  void anIdleMemberFetchesTheKeysHourlyAndRetriesAFailure() throws Exception {
+    NumericDate tomorrow = NumericDate.fromSeconds(NumericDate.now().getValue() + 86_400);
+    String token = issuer.token("ann", List.of("team"), all -> all.setExpirationTime(tomorrow));
+    member.auth().recognize(token);
+    issuer.changeKey();
+    issuer.status = 500;
+    awaitFetchAfter(61);
+    member.auth().recognize(token);
+
+    issuer.status = 200;
+    awaitFetchAfter(2);
+    assertEquals(
+        EtcdError.INVALID_AUTH_TOKEN,
+        assertThrows(StoreException.class, () -> member.auth().recognize(token)).error());
+  }
+
+  private void awaitFetchAfter(long minutes) throws Exception {
+    int before = issuer.requests.get();
+    ahead.addAndGet(TimeUnit.MINUTES.toNanos(minutes));
+    TestCluster.awaitTrue("the member asks the issuer", () -> issuer.requests.get() > before);
+    await(member.issuer().orElseThrow().settled());
   }
 
   @Test

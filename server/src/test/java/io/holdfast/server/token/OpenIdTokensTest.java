@@ -349,6 +349,7 @@ class OpenIdTokensTest {
   void whileTheIssuerIsAwayItsKeysStayKnown() throws Exception {
     issuer.status = 500;
     nanos.addAndGet(TimeUnit.HOURS.toNanos(2));
+    tokens.refreshIfDue();
     assertTrue(verify(issuer.token("ann")).isPresent());
     tokens.settled().join();
     assertTrue(verify(issuer.token("bob")).isPresent());

@@ -32,7 +32,11 @@ public final class TestIssuer implements AutoCloseable {
   private final AtomicInteger keys = new AtomicInteger();
   volatile PublicJsonWebKey key;
   volatile String name;
-  volatile int status = 200;
+  public volatile int status = 200;
+
+  /** How many requests have got their status. */
+  public final AtomicInteger requests = new AtomicInteger();
+
   volatile boolean stallsAfterHeaders;
 
   /** The former key, if it is still published. */
@@ -69,6 +73,7 @@ public final class TestIssuer implements AutoCloseable {
           boolean allowed =
               requiredToken.map(token -> ("Bearer " + token).equals(sent)).orElse(true);
           exchange.sendResponseHeaders(allowed ? status : 401, text.length);
+          requests.incrementAndGet();
           if (stallsAfterHeaders) {
             exchange.getResponseBody().flush();
             return;
@@ -84,7 +89,7 @@ public final class TestIssuer implements AutoCloseable {
   }
 
   /** Signs with another key from now on, and offers only that. */
-  void changeKey() throws JoseException {
+  public void changeKey() throws JoseException {
     key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
     key.setKeyId("key" + keys.incrementAndGet());
   }
