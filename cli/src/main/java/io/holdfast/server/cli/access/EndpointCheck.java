@@ -9,12 +9,14 @@ import io.holdfast.api.etcdserverpb.StatusResponse;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -23,6 +25,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -41,11 +44,21 @@ final class EndpointCheck {
   private static final int TLS_ALERT = 0x15;
   private static final int TLS_HANDSHAKE = 0x16;
 
+  /** The connection preface and an empty SETTINGS frame. */
+  private static final String HTTP2_PREFACE =
+      "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
+
   private final Access access;
+  private final int answerMillis;
   private final Channels channels;
 
   EndpointCheck(Access access) {
+    this(access, ANSWER_MILLIS);
+  }
+
+  EndpointCheck(Access access, int answerMillis) {
     this.access = access;
+    this.answerMillis = answerMillis;
     this.channels = new Channels(access);
   }
 
@@ -56,7 +69,7 @@ final class EndpointCheck {
     try {
       StatusResponse status =
           MaintenanceGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+              .withDeadlineAfter(answerMillis, TimeUnit.MILLISECONDS)
               .status(StatusRequest.getDefaultInstance());
       if (status.getIsLearner()) {
         return Optional.of(Obstacle.LEARNER);
@@ -87,10 +100,15 @@ final class EndpointCheck {
     if (has(causes, NotSslRecordException.class)) {
       return Optional.of(Obstacle.PLAIN_TEXT_EXPECTED);
     }
+    if (has(causes, SslHandshakeTimeoutException.class)) {
+      return Optional.of(Obstacle.NO_ANSWER);
+    }
     if (has(causes, SSLException.class)) {
       return Optional.of(ofTls(causes));
     }
-    if (!endpoint.isUnixSocket() && speaksTls(endpoint) != access.secure()) {
+    // Only a response proves the other protocol. A frozen member is silent in both.
+    if (!endpoint.isUnixSocket()
+        && (access.secure() ? speaksPlainText(endpoint) : speaksTls(endpoint))) {
       return Optional.of(access.secure() ? Obstacle.PLAIN_TEXT_EXPECTED : Obstacle.TLS_EXPECTED);
     }
     return switch (status.getCode()) {
@@ -142,18 +160,32 @@ final class EndpointCheck {
 
   /** Says hello as TLS does; whoever speaks it answers with a record of TLS, if only to refuse. */
   private boolean speaksTls(Endpoint endpoint) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), ANSWER_MILLIS);
-      socket.setSoTimeout(ANSWER_MILLIS);
+    try {
       SSLEngine engine = SSLContext.getDefault().createSSLEngine();
       engine.setUseClientMode(true);
       ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
       engine.wrap(ByteBuffer.allocate(0), hello);
-      socket.getOutputStream().write(hello.array(), 0, hello.position());
-      int answer = socket.getInputStream().read();
+      int answer = firstByte(endpoint, Arrays.copyOf(hello.array(), hello.position()));
       return answer == TLS_ALERT || answer == TLS_HANDSHAKE;
-    } catch (IOException | GeneralSecurityException silent) {
+    } catch (SSLException | GeneralSecurityException noTlsInThisJvm) {
       return false;
+    }
+  }
+
+  /** Starts HTTP/2 without TLS. The server's first frame is short, so its length starts with 0. */
+  private boolean speaksPlainText(Endpoint endpoint) {
+    return firstByte(endpoint, HTTP2_PREFACE.getBytes(StandardCharsets.US_ASCII)) == 0;
+  }
+
+  /** Returns the first byte of the response to a request, or -1 if there is no response. */
+  private int firstByte(Endpoint endpoint, byte[] request) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), answerMillis);
+      socket.setSoTimeout(answerMillis);
+      socket.getOutputStream().write(request);
+      return socket.getInputStream().read();
+    } catch (IOException silent) {
+      return -1;
     }
   }
 }
