@@ -76,6 +76,7 @@ final class UnaryCall<Q, A> {
   private ErrorReason refusalReason = ErrorReason.OTHER;
   private long slowestRefusalNanos;
   private int signIns;
+  private int outdatedTokens;
   private boolean waitedForToken;
   private int pauses;
 
@@ -281,7 +282,12 @@ final class UnaryCall<Q, A> {
       case ELSEWHERE -> attempt();
       case LATER -> later(pauseNanos());
       case SIGNED_IN -> {
-        if (!withToken || signIns == SIGN_INS_MAX) {
+        if (withToken && failure == Failure.TOKEN_OLD && caller.settings().authenticates()) {
+          // Any change of a user or role outdates a signed token. A wrong password fails the
+          // sign-in itself, so this can go on until the deadline.
+          caller.forgetToken(attempt.token);
+          later(++outdatedTokens % SIGN_INS_MAX == 0 ? pauseNanos() : 0);
+        } else if (!withToken || signIns == SIGN_INS_MAX) {
           fail(status, false);
         } else {
           caller.forgetToken(attempt.token);

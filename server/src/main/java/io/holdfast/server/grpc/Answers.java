@@ -1,5 +1,6 @@
 package io.holdfast.server.grpc;
 
+import io.holdfast.server.service.AuthService;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -45,20 +46,32 @@ public final class Answers {
       BiFunction<ResponseHeader, T, R> encode,
       Function<Throwable, StatusRuntimeException> failures) {
     Context context = Context.current();
-    attempt(
-        observer,
-        useCase,
-        encode,
-        failure -> {
-          if (isOfOldRevision(failure)) {
-            context.run(
-                () ->
-                    attempt(
-                        observer, useCase, encode, last -> observer.onError(failures.apply(last))));
-          } else {
-            observer.onError(failures.apply(failure));
+    Consumer<Throwable> whenRefused =
+        new Consumer<>() {
+          private int attempts = 1;
+          private long triedRevision = -1;
+
+          @Override
+          public void accept(Throwable failure) {
+            if (isOfOldRevision(failure) && !context.isCancelled()) {
+              context.run(() -> retry(failure));
+            } else {
+              observer.onError(failures.apply(failure));
+            }
           }
-        });
+
+          /** Retries while the caller gets a newer auth revision, which a signed token does not. */
+          private void retry(Throwable failure) {
+            long revision = Credential.current().authRevision();
+            if (revision > triedRevision && attempts++ < AuthService.AUTH_CHANGE_ATTEMPTS_MAX) {
+              triedRevision = revision;
+              attempt(observer, useCase, encode, this);
+            } else {
+              observer.onError(failures.apply(failure));
+            }
+          }
+        };
+    attempt(observer, useCase, encode, whenRefused);
   }
 
   private static <T, R> void attempt(

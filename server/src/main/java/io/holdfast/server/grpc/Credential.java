@@ -95,6 +95,11 @@ public final class Credential {
     }
   }
 
+  /** The auth revision at which the caller is recognized now; 0 for an unknown caller. */
+  long authRevision() {
+    return callerOrNobody() instanceof Caller.SignedIn user ? user.authRevision() : 0;
+  }
+
   private Caller located(Caller who) {
     return origin.equals(Origin.UNKNOWN) ? who : who.from(origin());
   }

@@ -16,6 +16,12 @@ import java.util.concurrent.CompletionStage;
  * roles; all others are refused with PERMISSION_DENIED.
  */
 public interface AuthService {
+  /**
+   * How often a member tries a request that a change of users or roles has overtaken. Each retry
+   * needs a further change, so the limit matters only if they never pause.
+   */
+  int AUTH_CHANGE_ATTEMPTS_MAX = 500;
+
   /** Whether requests need somebody who has signed in; cheap. */
   boolean isEnabled();
 

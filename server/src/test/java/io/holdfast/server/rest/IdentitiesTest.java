@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.app.FrameworkHttp;
+import io.holdfast.server.grpc.ChangingRoles;
 import io.holdfast.server.grpc.LiveMember;
 import io.holdfast.server.grpc.listener.Protection;
 import io.holdfast.server.pem.KeyFiles;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Passwords and client certificates on the REST API. */
 @QuarkusTest
@@ -69,6 +72,19 @@ class IdentitiesTest {
     assertEquals("root", user(ann, "Authorization", basic("root:pä:ss")));
     assertEquals("1", ann.get("/api/v1/keys/a", "Authorization", basic("ann:secret")).body());
     assertEquals(403, ann.get("/api/v1/keys/b", "Authorization", basic("ann:secret")).statusCode());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void requestsSucceedWhileRolesKeepChanging(boolean jwt, @TempDir Path folder) throws Exception {
+    try (ChangingRoles store = new ChangingRoles(folder, jwt)) {
+      HttpProbe http = new HttpProbe(store.address());
+      String root = basic("root:" + ChangingRoles.PASSWORD);
+      for (int i = 0; i < 6; i++) {
+        assertEquals(2, http.status("PUT", "/api/v1/keys/k", "v" + i, "Authorization", root) / 100);
+        assertEquals("v" + i, http.get("/api/v1/keys/k", "Authorization", root).body());
+      }
+    }
   }
 
   @Test

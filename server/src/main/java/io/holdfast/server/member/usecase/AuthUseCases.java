@@ -34,9 +34,6 @@ import java.util.function.Function;
  * hash, made off the event loops and only for whom the change is allowed.
  */
 public final class AuthUseCases implements AuthService {
-  /** Users that change all the time must not keep a member hashing for ever. */
-  private static final int SIGN_IN_ATTEMPTS_MAX = 3;
-
   private interface TokenSource {
     CompletionStage<Response<String>> tokenFor(String user, long checkedRevision);
   }
@@ -178,7 +175,7 @@ public final class AuthUseCases implements AuthService {
         tokens.isAhead(password) ? tokens.settled() : CompletableFuture.completedStage(null);
     return settled
         .thenCompose(fetched -> reads.read(true, false, store -> state()))
-        .thenCompose(confirmed -> signIn(user, password, source, SIGN_IN_ATTEMPTS_MAX));
+        .thenCompose(confirmed -> signIn(user, password, source, AUTH_CHANGE_ATTEMPTS_MAX));
   }
 
   private CompletionStage<Response<String>> signIn(

@@ -1,5 +1,6 @@
 package io.holdfast.server.member.usecase;
 
+import java.util.UUID;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
@@ -19,6 +20,9 @@ import java.util.concurrent.CompletionStage;
 public final class CheckableTokens implements Tokens {
   private final MemberContext member;
   private final SignedTokens signed;
+
+  /** Marks the tokens of {@link #share}. It is secret, so that no client can add it to a token. */
+  private final String sharedPrefix = UUID.randomUUID() + ":";
 
   public CheckableTokens(MemberContext member, SignedTokens signed) {
     this.member = member;
@@ -41,15 +45,24 @@ public final class CheckableTokens implements Tokens {
     return CompletableFuture.completedStage(new Response<>(member.header(), token));
   }
 
+  /** The request has presented its password, so only a change of that user ends this token. */
+  @Override
+  public CompletionStage<Response<String>> share(String user, long checkedRevision) {
+    return assign(user, checkedRevision)
+        .thenApply(token -> new Response<>(token.header(), sharedPrefix + token.body()));
+  }
+
   /** A revision that this cluster has not come to is of another, or of its lost future. */
   @Override
   public Caller recognize(String token) {
     AuthState state = state();
-    Claims claims = verified(token);
+    boolean shared = token.startsWith(sharedPrefix);
+    Claims claims = verified(shared ? token.substring(sharedPrefix.length()) : token);
     if (claims == null || claims.authRevision() > state.revision()) {
       throw EtcdError.INVALID_AUTH_TOKEN.asException();
     }
-    return state.signedInAt(claims.user(), claims.authRevision());
+    Caller.SignedIn user = state.signedInAt(claims.user(), claims.authRevision());
+    return shared ? state.renewed(user) : user;
   }
 
   @Override
