@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.Drivers;
@@ -216,7 +217,7 @@ class AccidentsTest extends ApplicationWithStore {
   }
 
   @Test
-  void onlyAPinnedApplicationIgnoresAnotherClusterInItsUrl() throws Exception {
+  void anApplicationIgnoresAnotherClusterInItsUrl() throws Exception {
     try (RealStore staging = RealStore.borrow();
         Connection other = Drivers.connect(staging.url())) {
       connection.put(NAME_KEY, "production");
@@ -232,9 +233,8 @@ class AccidentsTest extends ApplicationWithStore {
       String productionId = clusterId(connection);
       String stagingId = clusterId(other);
       set("holdfast.config.saved-values", "");
-      set("holdfast.config.url", store.url() + "," + staging.endpoint());
+      set("holdfast.config.url", store.url() + "," + staging.endpoint() + "?stickyHost=false&loadBalanceHosts=false");
       SmallRyeConfig unpinned = started();
-      awaitWarning("different clusters", productionId, stagingId);
 
       set("holdfast.config.store-name", "production");
       for (String options : List.of("", "?loadBalanceHosts=false", "?stickyHost=true")) {
@@ -244,18 +244,56 @@ class AccidentsTest extends ApplicationWithStore {
       SmallRyeConfig pinned = started();
       log.clear();
       store.kill();
-      awaitValue(unpinned, "db.password", "canary-staging");
-      awaitWarning("changed: db.password", productionId, stagingId);
+      awaitWarning("different clusters", productionId, stagingId);
       awaitWarning("is not named production", productionId, stagingId);
       assertEquals("canary-1", password(pinned));
       assertFalse(status(pinned).current());
       String refusal = assertThrows(IllegalStateException.class, this::started).getMessage();
       assertTrue(refusal.contains("is not named production"), refusal);
+      assertEquals("canary-1", password(unpinned));
+      assertFalse(status(unpinned).current());
 
       store.restart();
       connection.put("config/demo/db/password", "canary-2");
       awaitValue(pinned, "db.password", "canary-2");
       await(() -> status(pinned).current());
+      awaitValue(unpinned, "db.password", "canary-2");
+    }
+  }
+
+  @Test
+  void theDriverNeitherReadsNorWritesAnotherClusterInItsUrl() throws Exception {
+    try (RealStore staging = RealStore.borrow();
+        Connection other = Drivers.connect(staging.url());
+        Connection mixed =
+            Drivers.connect(
+                store.url() + "," + staging.endpoint() + "?loadBalanceHosts=false&requestTimeout=3s")) {
+      assertTrue(mixed.get("config/application/region").isPresent());
+      store.kill();
+      assertThrows(HoldfastException.class, () -> mixed.get("config/application/region"));
+      String refusal = assertThrows(HoldfastException.class, () -> mixed.put("a", "b")).getMessage();
+      assertTrue(refusal.contains("another cluster"), refusal);
+      assertTrue(other.get("a").isEmpty());
+      store.restart();
+    }
+  }
+
+  @Test
+  void aStartFromTheCacheIgnoresAnotherClusterInItsUrl() throws Exception {
+    try (RealStore staging = RealStore.borrow();
+        Connection other = Drivers.connect(staging.url())) {
+      other.put("config/demo/db/password", "canary-staging");
+      set("holdfast.config.driver.followMembers", "true");
+      set("holdfast.config.url", store.url() + "," + staging.endpoint() + "?stickyHost=false&loadBalanceHosts=false");
+      SmallRyeConfig first = started();
+      await(() -> Files.exists(directory.resolve("saved.members")));
+      end(first);
+      store.kill();
+      SmallRyeConfig second = started();
+      assertEquals("canary-1", password(second));
+      store.restart();
+      connection.put("config/demo/db/password", "canary-2");
+      awaitValue(second, "db.password", "canary-2");
     }
   }
 

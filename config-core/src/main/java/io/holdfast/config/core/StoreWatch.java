@@ -128,6 +128,7 @@ final class StoreWatch {
      */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
+    private final long formerCluster = retention.known().clusterId();
     private Watch watch;
     private Cluster cluster;
     private boolean asking;
@@ -150,6 +151,16 @@ final class StoreWatch {
       ended = true;
       watch.close();
       reopenAfter(reopenMillis);
+    }
+
+    @Override
+    public boolean identifiesStore() {
+      return settings.storeName().isPresent();
+    }
+
+    @Override
+    public long formerCluster() {
+      return formerCluster;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.holdfast.driver.internal;
 
+import java.util.Collection;
 import io.grpc.ManagedChannel;
 import io.holdfast.driver.internal.channel.ChannelFactory;
 import io.holdfast.driver.internal.failover.Backoff;
@@ -112,6 +113,11 @@ final class EndpointPool {
 
   /** Uses what the name service says instead of what it said before. */
   synchronized void given(List<SrvRecord> records) {
+    List<HostAndPort> addresses = records.stream().map(SrvRecord::address).toList();
+    if (!given.isEmpty() && isNoneGiven(addresses)) {
+      // The name has moved as a whole, as it does to a restored cluster.
+      clusters.addOwn(addresses);
+    }
     given = List.copyOf(records);
     arrange();
   }
@@ -130,7 +136,15 @@ final class EndpointPool {
     if (settings.followMembers()) {
       members(MemberAddresses.parse(earlier));
       memberListener = listener;
+      // A URL without any of them names a proxy, whose address the saved members do not include.
+      if (!isNoneGiven(members)) {
+        clusters.saved(members);
+      }
     }
+  }
+
+  private boolean isNoneGiven(Collection<HostAndPort> addresses) {
+    return given.stream().map(SrvRecord::address).noneMatch(addresses::contains);
   }
 
   private void arrange() {

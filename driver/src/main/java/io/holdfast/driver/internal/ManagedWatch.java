@@ -1,5 +1,6 @@
 package io.holdfast.driver.internal;
 
+import io.holdfast.driver.internal.failover.MemberEvent;
 import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.driver.Consistency;
@@ -125,8 +126,8 @@ final class ManagedWatch implements Watch {
   }
 
   void start() {
-    if (listener instanceof ClusterListener) {
-      caller.endpoints().clusters().stayWithOne();
+    if (listener instanceof ClusterListener choosing) {
+      caller.endpoints().clusters().chosenBy(choosing);
     }
     post(this::begin);
   }
@@ -336,8 +337,11 @@ final class ManagedWatch implements Watch {
     if (from != stream) {
       return;
     }
-    caller.endpoints().clusters().note(from.endpoint(), message.header().getClusterId());
-    if (knownStore.isOther(message.header())) {
+    if (!caller.endpoints().clusters().admit(from.endpoint(), message.header().getClusterId())) {
+      from.cancel();
+      from.endpoint().report(MemberEvent.FAILED);
+      broken(from, Clusters.FOREIGN);
+    } else if (knownStore.isOther(message.header())) {
       replaced(from);
     } else if (message.isCancelled()) {
       cancelled(from, message);

@@ -1,5 +1,7 @@
 package io.holdfast.driver.internal;
 
+import io.holdfast.driver.internal.settings.HostAndPort;
+import java.util.Set;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -180,9 +182,13 @@ final class MemberDiscovery {
               if (failure != null) {
                 return askForMembers(token, tries - 1);
               }
-              caller
-                  .endpoints()
-                  .members(MemberAddresses.usable(answer.getMembersList(), caller.settings()));
+              Clusters clusters = caller.endpoints().clusters();
+              if (!clusters.admit(choice.member(), answer.getHeader().getClusterId())) {
+                return askForMembers(token, tries - 1);
+              }
+              Set<HostAndPort> members = MemberAddresses.usable(answer.getMembersList(), caller.settings());
+              clusters.addOwn(members);
+              caller.endpoints().members(members);
               return CompletableFuture.completedFuture(true);
             })
         .thenCompose(Function.identity());

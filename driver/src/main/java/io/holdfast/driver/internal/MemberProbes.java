@@ -1,5 +1,7 @@
 package io.holdfast.driver.internal;
 
+import io.holdfast.driver.internal.settings.MemberAddresses;
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.ClusterGrpc;
@@ -35,6 +37,7 @@ final class MemberProbes {
   private final Caller caller;
   private final FailoverPolicy<Endpoint> policy;
   private final Set<Endpoint> monitored = new HashSet<>();
+  private final AtomicBoolean askedForAddresses = new AtomicBoolean();
 
   MemberProbes(Caller caller, FailoverPolicy<Endpoint> policy) {
     this.caller = caller;
@@ -134,10 +137,34 @@ final class MemberProbes {
   }
 
   private void move(Endpoint target, long clusterId) {
-    caller.endpoints().clusters().note(target, clusterId);
-    if (caller.endpoints().isPreferred(target)) {
+    if (caller.endpoints().clusters().admit(target, clusterId) && caller.endpoints().isPreferred(target)) {
       policy.rebalance(target, System.nanoTime()).forEach(Endpoint::moveStreams);
     }
+  }
+
+  /**
+   * Asks once for the addresses of the cluster's members, so that a restored cluster is recognized
+   * also at an endpoint that the connection has not used yet. {@link MemberDiscovery} does so if
+   * members are followed.
+   */
+  void learnAddresses(Endpoint member, Optional<String> token) {
+    if (caller.settings().followMembers() || askedForAddresses.getAndSet(true)) {
+      return;
+    }
+    MemberDiscovery.send(
+            member,
+            ClusterGrpc.getMemberListMethod(),
+            MemberListRequest.getDefaultInstance(),
+            token,
+            policy.timeouts().firstResponseNanos())
+        .whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                caller.endpoints().clusters().addOwn(MemberAddresses.usable(response.getMembersList(), caller.settings()));
+              } else {
+                LOG.log(System.Logger.Level.DEBUG, "cannot list the members", failure);
+              }
+            });
   }
 
   private void after(long nanos, Runnable step) {

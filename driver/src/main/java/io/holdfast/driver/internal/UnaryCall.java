@@ -16,7 +16,6 @@ import io.holdfast.driver.internal.failover.FailoverPolicy;
 import io.holdfast.driver.internal.failover.FailoverPolicy.Choice;
 import io.holdfast.driver.internal.failover.MemberEvent;
 import io.holdfast.driver.internal.observe.Answer;
-import io.holdfast.driver.internal.wire.ClusterIdentified;
 import io.holdfast.driver.shared.internal.Failures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -202,6 +201,11 @@ final class UnaryCall<Q, A> {
       signInTimedOut();
     } else if (remainingNanos <= 0 || tooLate) {
       giveUp();
+    } else if (kind == CallKind.ONCE && caller.endpoints().clusters().isForeign(endpoint)) {
+      // Reads are still sent, because their responses show when that has changed.
+      tried.put(endpoint.name(), Clusters.FOREIGN.getDescription());
+      endpoint.report(MemberEvent.FAILED);
+      later(pauseNanos());
     } else if (!result.isDone()) {
       new Attempt(endpoint, token).begin(remainingNanos);
     }
@@ -477,8 +481,9 @@ final class UnaryCall<Q, A> {
         watchdog.cancel(false);
       }
       if (status.isOk() && answer != null) {
-        if (answer instanceof ClusterIdentified read && caller.endpoints().size() > 1) {
-          caller.endpoints().clusters().note(endpoint, read.clusterId());
+        if (isOfAnotherCluster()) {
+          failed(this, Clusters.FOREIGN);
+          return;
         }
         endpoint.report(MemberEvent.SERVED);
       } else if (answering || told) {
@@ -501,6 +506,17 @@ final class UnaryCall<Q, A> {
       } else {
         failed(this, status);
       }
+    }
+
+    private boolean isOfAnotherCluster() {
+      long id = caller.endpoints().size() > 1 ? Clusters.idIn(answer) : 0;
+      if (!caller.endpoints().clusters().admit(endpoint, id)) {
+        return true;
+      }
+      if (id != 0 && withToken) {
+        caller.probes().learnAddresses(endpoint, token);
+      }
+      return false;
     }
 
     /** Learns whether the request's headers left, and whether the server ended the call. */

@@ -22,6 +22,19 @@ public interface ClusterListener extends WatchListener {
   }
 
   /**
+   * Returns whether this listener recognizes its store by the keys. The connection then lets it see
+   * every cluster, and not only those at the addresses of the first one.
+   */
+  default boolean identifiesStore() {
+    return false;
+  }
+
+  /** Returns the ID of the cluster from which this listener has its values, or 0. */
+  default long formerCluster() {
+    return 0;
+  }
+
+  /**
    * Called before each {@link #onResync}, which delivers all keys of the watched range.
    *
    * @param listed the cluster from which those keys were read

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.springframework.beans.factory.annotation.Value;
 import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +21,12 @@ import org.springframework.core.env.Environment;
 /** Spring's own Config Server client reads from the store. */
 @Tag("process")
 class CloudConfigClientIT extends WithStore {
-  static class Empty {}
+  private static final String ALLOW = "spring.cloud.config.headers.holdfast-allow-expressions";
+
+  static class Application {
+    @Value("${answer:}")
+    String answer;
+  }
 
   @Test
   void theClientGetsTheEffectivePropertiesOrFails() {
@@ -37,12 +43,6 @@ class CloudConfigClientIT extends WithStore {
         shared + "/servers=local",
         shared + ",prod/servers=k1");
     putLiteral("password", "a${topic}");
-    settings.put(
-        "spring.config.import",
-        "configserver:http://" + URI.create(URL).getAuthority() + "/api/v1/config-server");
-    settings.put("spring.cloud.config.name", name + "-kafka," + name);
-    // Config Server, which is on this class path, disables the client by default.
-    settings.put("spring.cloud.config.enabled", true);
 
     try (ConfigurableApplicationContext started = run("main")) {
       Environment read = started.getEnvironment();
@@ -61,8 +61,31 @@ class CloudConfigClientIT extends WithStore {
     assertTrue(cause.contains("unknown-label"), cause);
   }
 
+  @Test
+  void aStoredExpressionRunsOnlyIfTheApplicationAllowsIt() {
+    change("hash=#");
+    for (String value : List.of("#{6*7}", "${hash}{6*7}")) {
+      change("answer=" + value);
+      settings.remove(ALLOW);
+      RuntimeException failure = assertThrows(RuntimeException.class, () -> run("main").close());
+      String cause = NestedExceptionUtils.getMostSpecificCause(failure).getMessage();
+      assertTrue(cause.contains(ALLOW + "=answer"), cause);
+
+      settings.put(ALLOW, "answer");
+      try (ConfigurableApplicationContext started = run("main")) {
+        assertEquals("42", started.getBean(Application.class).answer);
+      }
+    }
+  }
+
   private ConfigurableApplicationContext run(String label) {
-    return new SpringApplicationBuilder(Empty.class)
+    settings.put(
+        "spring.config.import",
+        "configserver:http://" + URI.create(URL).getAuthority() + "/api/v1/config-server");
+    settings.put("spring.cloud.config.name", name + "-kafka," + name);
+    // Config Server, which is on this class path, disables the client by default.
+    settings.put("spring.cloud.config.enabled", true);
+    return new SpringApplicationBuilder(Application.class)
         .web(WebApplicationType.NONE)
         .profiles("prod")
         .properties(settings)

@@ -55,6 +55,16 @@ class StoredTextCommandsTest extends GitOpsFixture {
   }
 
   @Test
+  void aPutOfAnExpressionSaysThatConfigServerClientsMustAllowIt() {
+    String key = "config/" + prefix.replace("/", "") + "/answer";
+    String remedy = "spring.cloud.config.headers.holdfast-allow-expressions";
+    run(new PutCommand(), key, "#{6*7}", ROOT).exits(0).says(remedy).omits("6*7");
+    run(new PutCommand(), "--literal", key, "pw#{1+1}x", ROOT).exits(0).says(remedy);
+    run(new PutCommand(), key, "${a:#{null}}", ROOT).exits(0).omits(remedy);
+    store.delete(key);
+  }
+
+  @Test
   void aLiteralValueIsStoredAndShownAsItWasTyped() {
     putLiteral();
     assertTrue(isLiteral());
@@ -102,7 +112,7 @@ class StoredTextCommandsTest extends GitOpsFixture {
     plan("--dialect=spring")
         .exits(0)
         .says("orders.yml", "line 2: warning: b ", "line 3: warning: c ", "put --literal")
-        .says("holdfast.config.allow-expressions")
+        .says("holdfast.config.allow-expressions", "headers.holdfast-allow-expressions")
         .omits("line 1");
     plan("--dialect=smallrye").exits(0).omits("allow-expressions");
   }

@@ -79,6 +79,37 @@ class ConfigServerProtocolTest {
   }
 
   @Test
+  void springsClientGetsAnExpressionOnlyIfItAllowsIt() throws Exception {
+    put("shop/color", "#");
+    put("shop/json", "{6*7}");
+    put("shop/url", "${json}${color}");
+    put("shop/optional", "${nowhere:#{null}}");
+    text("shop/prod", "Accept", V2);
+    for (String value :
+        List.of("#{6*7}", "${color}{6*7}", "#${json}", "${a:#}${EMPTY}${b:{6*7}}", "#${${a}}")) {
+      put("shop/max-size", value);
+      assertExpressionRefused("max-size", "other");
+      text("shop/prod", "Accept", V2, "Holdfast-Allow-Expressions", "other, maxSize");
+      text("shop/prod", "Accept", V2, "Holdfast-Allow-Expressions", "true");
+      assertEquals(value, values("shop/prod").get("max-size"));
+    }
+    put("shop/max-size", "pw#{6*7}x", "Content-Type", StoredValue.LITERAL);
+    assertExpressionRefused("max-size", "other");
+
+    put("shop/spring.cloud.config.headers.holdfast-allow-expressions", "true");
+    assertExpressionRefused("headers.holdfast-allow-expressions", "true");
+  }
+
+  private void assertExpressionRefused(String name, String allowed) throws Exception {
+    HttpResponse<byte[]> response =
+        http.get(BASE + "shop/prod", "Accept", V2, "Holdfast-Allow-Expressions", allowed);
+    String body = Probe.text(response);
+    assertEquals(422, response.statusCode(), body);
+    assertTrue(body.contains("stored-expression") && body.contains(name), body);
+    assertFalse(body.contains("6*7"), body);
+  }
+
+  @Test
   void laterProfilesAndThenLaterNamesWin() throws Exception {
     List<String> strongestFirst =
         List.of(
