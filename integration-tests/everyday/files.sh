@@ -286,8 +286,10 @@ rollouts_with_other_features() {
   start_member restored --encryption-key-file keys
   use_store
   sign_in_as_root
-  expect 'stage 2 of 2 \(100%\), paused on 1 instance' "$(hold rollout status first)"
+  expect 'stage 2 of 2 \(100%\), paused' "$(hold rollout status first)"
+  expect '^$' "$(ctl get --prefix holdfast/rollouts/chosen/shop/1/)"
   hold rollout resume first
+  await 120 rollout_reaches '"stage":1,"phase":"BAKING"'
   expect 'stage 2 of 2 \(100%\), baking for 1h on 1 instance' "$(hold rollout status first)"
   ends 5 hold put config/shop/pool/size 11
   hold put config/shop/pool/size 11 --emergency

@@ -136,6 +136,6 @@ data_of_etcd() {
   kill "$pid"
   wait "$pid" || true
   refused "old is an etcd data directory.*docs/getting-started/migrating-from-etcd.md" server --data-dir old
-  expect 'Restored 1 key.* at revision 2 into new' "$("$root/holdfast" snapshot restore old.db --data-dir new)"
+  expect 'Restored 1 key.* at revision 2 into new' "$("$root/holdfast" snapshot restore old.db --data-dir new --bump-revision 0)"
 }
 row 'the data directory of an etcd is called that, and its snapshot is taken over' data_of_etcd

@@ -14,8 +14,6 @@ archive with the same keys, and only the second has the volume of pod 0. */ -}}
 {{- if $secrets.encryption }}{{ $_ := set $flags "encryption-key-file" (printf "/etc/holdfast/encryption/%s" .Values.encryption.key) }}{{ end }}
 {{- if not $restores }}
 {{- $options = regexReplaceAll "--bump-revision[= ]+\\S+" $options "" }}
-{{- else if not (contains "--bump-revision" $options) }}
-{{- $_ := set $flags "bump-revision" "1000000000" }}
 {{- end }}
 {{- if not (and $flags.archive (include "holdfast.automatic" .)) }}
 {{- fail "a restore requires a WAL archive and automatic membership: set preset=production or flags.archive" }}
@@ -52,10 +50,6 @@ template:
           {{- end }}
         env:
           - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
-          {{- if $restores }}
-          # A variable, because an earlier image would refuse the option.
-          - {name: HOLDFAST_BUMP_BY_CLOCK, value: "true"}
-          {{- end }}
           {{- with .Values.extraEnv }}
           {{- toYaml . | nindent 10 }}
           {{- end }}

@@ -13,9 +13,8 @@ import java.util.concurrent.CompletionStage;
 public interface Hold extends AutoCloseable {
   /**
    * Returns a number that is larger for each later holder of the same name. A resource that rejects
-   * tokens below the largest one it has seen is safe from holders that lost their lock. After the
-   * store is restored from a backup, the numbers keep increasing only if the restore used {@code
-   * --bump-revision}.
+   * tokens below the largest one it has seen is safe from holders that lost their lock. The numbers
+   * keep increasing after the store is restored from a backup.
    */
   long fencingToken();
 

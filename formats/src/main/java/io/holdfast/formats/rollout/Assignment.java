@@ -59,6 +59,11 @@ public record Assignment(
     return PREFIX + application + "/" + instance + "/";
   }
 
+  /** Returns whether a key is that of an assignment. Restart requests have the same prefix. */
+  public static boolean isKey(String key) {
+    return KEY.matcher(key).matches();
+  }
+
   /** Parses an assignment; empty if the key or value is not one. */
   public static Optional<Assignment> parse(String key, String value) {
     Matcher place = KEY.matcher(key);

@@ -130,13 +130,17 @@ class KubernetesIT {
     return file;
   }
 
-  /** Each store by its own tool; the flags are the same. */
+  /** Each store by its own tool. */
   private static void restore(Flavor flavor, Path file, MemberProcess member) {
     String tool =
         flavor == Flavor.HOLDFAST
             ? flavor.command().get(0)
             : Programs.find("etcdctl").orElseThrow().toString();
     List<String> command = new ArrayList<>(List.of(tool, "snapshot", "restore", file.toString()));
+    if (flavor == Flavor.HOLDFAST) {
+      // As in a migration, where nothing is written after the snapshot and watches resume.
+      command.add("--bump-revision=0");
+    }
     for (String flag :
         List.of(
             "name",

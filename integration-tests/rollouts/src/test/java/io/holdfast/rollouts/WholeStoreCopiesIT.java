@@ -75,13 +75,7 @@ class WholeStoreCopiesIT {
     assertTrue(backup.contains(KEY));
     assertFalse(backup.contains("secret-"), "a value is in the clear");
 
-    holdfast(
-        "snapshot",
-        "restore",
-        file("backup"),
-        "--data-dir=" + file("restored"),
-        "--bump-revision=1000",
-        "--mark-compacted");
+    holdfast("snapshot", "restore", file("backup"), "--data-dir=" + file("restored"));
     check("restored", keys);
     holdfast(
         "snapshot",

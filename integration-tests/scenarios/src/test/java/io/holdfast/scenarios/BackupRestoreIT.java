@@ -15,9 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -68,18 +70,22 @@ class BackupRestoreIT {
         assertEquals(0, restore(backup, member).exitCode());
       }
       restored.start();
+      Set<String> hashes = new HashSet<>();
+      Set<Long> revisions = new HashSet<>();
       for (MemberProcess member : restored.members()) {
         Etcdctl etcdctl = new Etcdctl(member.endpoint());
         assertEquals(
             keys,
             run(etcdctl, "get", "", "--prefix", "-w", "json").replaceAll("\"header\":.*?},", ""));
         assertEquals(leases, run(etcdctl, "lease", "list"));
-        String hash =
-            member
-                .post("/v3/maintenance/hashkv", "{\"revision\":" + find(REVISION, status) + "}")
-                .orElseThrow();
-        assertEquals(find(HASH, status), find(HASH, hash), member.name());
+        String hash = member.post("/v3/maintenance/hashkv", "{}").orElseThrow();
+        hashes.add(find(HASH, hash));
+        long revision = Long.parseLong(find(REVISION, run(etcdctl, "get", "x", "-w", "json")));
+        assertTrue(revision > Long.parseLong(find(REVISION, status)) + 1, member.name());
+        revisions.add(revision);
       }
+      assertEquals(1, hashes.size(), hashes::toString);
+      assertEquals(1, revisions.size(), revisions::toString);
       for (MemberProcess member : restored.members()) {
         run(new Etcdctl(member.endpoint()), "put", "by-" + member.name(), "x");
       }

@@ -64,7 +64,7 @@ class OperationsGuideIT {
         assertEquals("", succeed(etcdctl, "get", "after"), "written after the backup");
       }
       String put = succeed(new Etcdctl(endpoints.get(0)), "put", "new", "life", "-w", "json");
-      assertTrue(put.matches("(?s).*\"revision\":1\\d{9}\\D.*"), "the revision is bumped: " + put);
+      assertTrue(put.matches("(?s).*\"revision\":\\d{10,}\\D.*"), "the revision is bumped: " + put);
     }
   }
 

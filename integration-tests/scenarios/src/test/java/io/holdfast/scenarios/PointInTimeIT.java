@@ -104,7 +104,7 @@ class PointInTimeIT {
                   before.toString(),
                   "DATA_DIR",
                   restored.toString()));
-      assertTrue(printed.contains("Restored 1 key at revision 1000000002"), printed);
+      assertTrue(printed.matches("(?s).*Restored 1 key at revision \\d{10,} .*"), printed);
     }
     flags.addAll(List.of("--archive-base-interval=1s", "--archive-retention=1s"));
     try (Cluster cluster =

@@ -339,6 +339,9 @@ public final class ServerOptionsReader {
   private AutoCompaction autoCompaction() {
     Flag flag = Flags.AUTO_COMPACTION_RETENTION;
     String text = values.text(flag).strip();
+    if (text.isEmpty()) {
+      return new AutoCompaction.WhenFull();
+    }
     boolean number = WHOLE_NUMBER.matcher(text).matches();
     if (values.text(Flags.AUTO_COMPACTION_MODE).equals("revision")) {
       long revisions = number ? Long.parseLong(text) : durationAsRevisions(flag, text);

@@ -31,6 +31,7 @@ import io.holdfast.server.transport.PeerSecurity;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
@@ -110,7 +111,9 @@ public final class Member implements AutoCloseable {
 
   /** No pod joins a restored cluster before it is secured, because it would accept clients. */
   private Availability availability() {
-    return duties.bootstrap().isSecuringRestore() ? Availability.UNREADY : stop.availability();
+    return duties.bootstrap().isSecuringRestore() || !duties.revision().done().isDone()
+        ? Availability.UNREADY
+        : stop.availability();
   }
 
   /** What requests, responses and events reserve their memory from. */
@@ -187,10 +190,10 @@ public final class Member implements AutoCloseable {
 
   /**
    * Completes when clients may be accepted: at once, or with {@code --initial-root-password-file}
-   * when this member's state has authentication enabled.
+   * when this member's state has authentication enabled. A restored member also needs its revision.
    */
   public CompletionStage<Void> secured() {
-    return duties.bootstrap().done();
+    return CompletableFuture.allOf(duties.bootstrap().done(), duties.revision().done());
   }
 
   /** The ids of those whose votes count, as far as this member knows. */

@@ -179,7 +179,7 @@ public final class RolloutJson {
     if (stored.decidedRevision() >= restoredRevision) {
       return rollout;
     }
-    Run run = rollout.isActive() ? rollout.run().withPaused(true) : rollout.run();
+    Run run = rollout.isActive() ? rollout.run().afterRestore() : rollout.run();
     return rollout.at(
         run.with(run.turn().withRestored(rollout.isRestarting())), rollout.updatedMillis());
   }

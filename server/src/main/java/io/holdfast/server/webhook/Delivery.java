@@ -98,6 +98,20 @@ final class Delivery {
       schedule.resume();
     }
     progress = schedule.progress();
+    if (isCopied()) {
+      String cause =
+          "this is a restored copy; to enable the webhook, run holdfast webhook set "
+              + name()
+              + " --url-file FILE";
+      schedule.failed(new Failure(Failure.Kind.GONE, cause), now());
+    }
+  }
+
+  /** Whether the webhook came with a backup of other members, and nobody has set it since. */
+  private boolean isCopied() {
+    long copied = member.store().copiedRevision();
+    return definition.createRevision() <= copied
+        && Webhook.setAt(new String(definition.value(), StandardCharsets.UTF_8)) < copied;
   }
 
   String name() {

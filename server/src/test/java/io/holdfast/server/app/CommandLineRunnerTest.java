@@ -76,11 +76,9 @@ class CommandLineRunnerTest {
         "snapshot save|FILE is missing, as in \"holdfast snapshot save backup.db\" (see --help)",
         "snapshot save x --endpoints a:1,b:2|a snapshot is taken from one member: specify only one"
             + " in --endpoints (see --help)",
-        "snapshot restore x --bump-revision 5|--bump-revision and --mark-compacted must be used"
-            + " together (see --help)",
-        "snapshot restore x --mark-compacted|--bump-revision and --mark-compacted must be used"
-            + " together (see --help)",
-        "snapshot restore x --bump-revision -5|--bump-revision -5: must be greater than 0 (see"
+        "snapshot restore x --bump-revision 0 --mark-compacted|--bump-revision 0 keeps the history:"
+            + " remove it or --mark-compacted (see --help)",
+        "snapshot restore x --bump-revision -5|--bump-revision -5: must not be negative (see"
             + " --help)",
         "get a b --prefix|specify only one of RANGE_END, --prefix and --from-key (see --help)"
       })

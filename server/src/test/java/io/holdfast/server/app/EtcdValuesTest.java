@@ -51,7 +51,6 @@ class EtcdValuesTest {
         "grpc-keepalive-interval=-1s|grpc-keepalive-interval=0s",
         "grpc-keepalive-timeout=+5s|grpc-keepalive-timeout=5s",
         "warning-unary-request-duration=0s|warning-unary-request-duration=300ms",
-        "auto-compaction-retention=|auto-compaction-retention=0",
         "auto-compaction-mode=|auto-compaction-mode=periodic",
         "auto-compaction-retention=1s auto-compaction-mode=revision"
             + "|auto-compaction-retention=1000000000 auto-compaction-mode=revision",

@@ -298,10 +298,7 @@ class RestoredClusterTest {
             "--data-dir=" + host("a").resolve("data"),
             "--initial-advertise-peer-urls=" + peer,
             "--initial-cluster-token=" + round,
-            "--encryption-key-file=" + host("a").resolve("encryption-keys"),
-            "--bump-revision=1000000000",
-            "--mark-compacted",
-            "--bump-by-clock");
+            "--encryption-key-file=" + host("a").resolve("encryption-keys"));
       }
       Member member = start("a").get(0);
       awaitTrue("a base", () -> ArchiveMetrics.value(member, "holdfast_archive_bases_total") > 0);
@@ -336,7 +333,7 @@ class RestoredClusterTest {
   }
 
   @Test
-  void aLaterRestoreByClockIsHigherWhileRevisionsAreAheadOfTheClock() throws Exception {
+  void aLaterSnapshotRestoreIsHigherWhileRevisionsAreAheadOfTheClock() throws Exception {
     init("a");
     restore(plainBackup("no users"));
     copy("a");
@@ -352,10 +349,7 @@ class RestoredClusterTest {
           backup,
           "--name=a",
           "--data-dir=" + host("a").resolve("data"),
-          "--initial-advertise-peer-urls=" + options("a").initialCluster().get("a").get(0),
-          "--bump-revision=1000000000",
-          "--mark-compacted",
-          "--bump-by-clock");
+          "--initial-advertise-peer-urls=" + options("a").initialCluster().get("a").get(0));
       long restored = revision(start("a").get(0));
       stopAll();
       assertTrue(restored > seen, restored + " after " + seen);

@@ -87,6 +87,7 @@ class ServerOptionsReaderTest {
 
   @ParameterizedTest
   @CsvSource({
+    "periodic,'',WhenFull[]",
     "periodic,0,Off[]",
     "periodic,0s,Off[]",
     "periodic,1,Periodic[retention=PT1H]",

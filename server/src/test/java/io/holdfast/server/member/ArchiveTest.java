@@ -82,6 +82,7 @@ class ArchiveTest {
     snapshot(
         "restore",
         "--name=back",
+        "--bump-revision=0",
         "--data-dir=" + directory.resolve("back"),
         "--to-time="
             + beforeTheMistake.atOffset(ZoneOffset.ofHours(2)).toString().replace('T', ' '));
@@ -114,7 +115,11 @@ class ArchiveTest {
       }
     }
     snapshot(
-        "restore", "--name=back", "--data-dir=" + directory.resolve("back"), "--to-revision=2");
+        "restore",
+        "--name=m",
+        "--bump-revision=0",
+        "--data-dir=" + directory.resolve("back"),
+        "--to-revision=2");
     int newHash;
     try (Member back = start(config("back"))) {
       assertEquals(3, put(back, "k", "new"));

@@ -14,6 +14,9 @@ import io.holdfast.server.error.StartupException;
 import io.holdfast.server.member.config.MemberConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,8 +43,8 @@ class ForcedClusterTest {
         assertEquals(memberId, alone.memberId());
         assertEquals(clusterId, alone.clusterId());
         assertEquals(1, await(alone.cluster().memberList(true)).body().size());
-        assertTrue(alone.counters().revision() >= revision);
-        assertEquals(alone.counters().revision(), alone.context().store().restoredRevision());
+        assertEquals(revision, alone.context().store().restoredRevision());
+        assertTrue(alone.counters().compactRevision() >= revision + 1_000_000_000);
         assertTrue(alone.health().leaderId() == memberId);
       }
       // Told once more, and without the flag: nothing changes.
@@ -59,6 +62,50 @@ class ForcedClusterTest {
       assertEquals("acknowledged", cluster.get(0, "last"));
       assertEquals(0, cluster.member(1).health().leaderId());
     }
+  }
+
+  @Test
+  void aFlagThatStaysSetActsOnce() throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory, 26_640)) {
+      cluster.put(0, "before", "the disaster");
+      for (int i = 0; i < TestCluster.SIZE; i++) {
+        cluster.stopMember(i);
+      }
+      MemberConfig.Builder forced = cluster.config(0).forceNewCluster(true);
+      long revision;
+      try (Member alone = Member.start(forced.build())) {
+        await(alone.joined());
+        revision = alone.counters().revision();
+        List<String> urls = cluster.config(1).build().initialAdvertisePeerUrls();
+        await(alone.cluster().memberAdd(urls, true));
+      }
+      try (Member again = Member.start(forced.build())) {
+        await(again.joined());
+        assertEquals(2, await(again.cluster().memberList(true)).body().size());
+        try (Member added = Member.start(joining(cluster))) {
+          await(added.joined());
+          assertEquals(revision, added.counters().revision());
+          assertEquals(again.context().store().hashKv(0), added.context().store().hashKv(0));
+        }
+      }
+      Files.delete(forced.build().dataDirectory().resolve("member/forced"));
+      try (Member alone = Member.start(forced.build())) {
+        await(alone.joined());
+        assertEquals(1, await(alone.cluster().memberList(true)).body().size());
+        revision = alone.counters().revision();
+      }
+      Member.start(cluster.config(0).build()).close();
+      try (Member alone = Member.start(forced.build())) {
+        assertTrue(alone.counters().revision() > revision, "a start without the flag resets it");
+      }
+    }
+  }
+
+  private MemberConfig joining(TestCluster cluster) {
+    MemberConfig.Builder config = cluster.config(1, directory.resolve("added"));
+    SortedMap<String, List<String>> members = new TreeMap<>(config.build().initialCluster());
+    members.remove("m2");
+    return config.initialCluster(members).foundsCluster(false).build();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout;
 
+import static io.holdfast.server.member.TestCluster.awaitTrue;
 import static io.holdfast.server.rollout.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -14,9 +15,8 @@ import io.holdfast.server.audit.RecordedAudit;
 import io.holdfast.server.cli.snapshot.SnapshotCommand;
 import io.holdfast.server.grpc.LiveMember;
 import io.holdfast.server.schema.SchemaStore;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,30 +37,35 @@ class RecoveryTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(longs = {0, 1_000})
-  void aRestoredRolloutWaitsUntilSomeoneResumesIt(long bump) throws Exception {
+  @ValueSource(strings = {"restore", "restore with the same revision", "forced cluster"})
+  void noInstanceHasARestoredRolloutUntilSomeoneResumesIt(String recovery) throws Exception {
     Path backup = directory.resolve("backup.db");
+    boolean forced = recovery.equals("forced cluster");
+    Path data = directory.resolve(forced ? "old" : "new");
     try (SchemaStore old = new SchemaStore(directory.resolve("old"))) {
       startRollout(old.connection());
+      Reports reports = new Reports(old.connection(), "shop");
+      awaitTrue("an assignment", () -> !reports.assignments().isEmpty());
       Administration.of(old.connection()).maintenance().snapshot(old.endpoint(), backup);
     }
-    Path data = directory.resolve("new");
-    StringWriter warnings = new StringWriter();
-    int exit =
-        new CommandLine(new SnapshotCommand())
-            .setErr(new PrintWriter(warnings, true))
-            .execute(
-                "restore",
-                backup.toString(),
-                "--data-dir=" + data,
-                "--bump-revision=" + bump,
-                "--mark-compacted=" + (bump > 0));
-    assertEquals(0, exit, warnings::toString);
-    assertEquals(bump == 0, warnings.toString().contains("fencing tokens"), warnings::toString);
-    try (SchemaStore restored = new SchemaStore(data)) {
+    if (!forced) {
+      List<String> words =
+          new ArrayList<>(List.of("restore", backup.toString(), "--data-dir=" + data));
+      if (!recovery.equals("restore")) {
+        words.add("--bump-revision=0");
+      }
+      assertEquals(0, new CommandLine(new SnapshotCommand()).execute(words.toArray(String[]::new)));
+    }
+    try (SchemaStore restored =
+        new SchemaStore(
+            LiveMember.startConfigured(
+                data, new RecordedAudit(), config -> config.forceNewCluster(forced)))) {
       Rollouts rollouts = Administration.of(restored.connection()).rollouts();
+      Reports reports = new Reports(restored.connection(), "shop");
+      assertEquals(List.of(), reports.assignments());
       assertEquals(State.PAUSED, rollouts.get("larger").orElseThrow().state());
       assertEquals(State.RUNNING, rollouts.resume("larger").state());
+      awaitTrue("a new assignment", () -> reports.assignments().size() == 1);
     }
     try (SchemaStore restarted = new SchemaStore(data)) {
       new Reports(restarted.connection(), "shop")

@@ -673,7 +673,9 @@ public final class Applier implements StateMachine {
   private CommandResult.Compact compact(Command.Compact compact) {
     flush();
     listeners.forEach(AppliedListener::compacting);
-    store.compact(compact.revision());
+    if (store.compactOrAgree(compact.revision())) {
+      listeners.forEach(listener -> listener.stateReplaced(store));
+    }
     return new CommandResult.Compact(store.currentRevision());
   }
 

@@ -81,6 +81,14 @@ public final class MemberDirectory {
     return record.bucket().equals(BUCKET) && Arrays.equals(record.key(), LEVEL);
   }
 
+  /** Returns the member that a record of a snapshot or a backup holds, if it holds one. */
+  public static Optional<MemberRecord> memberIn(StoredRecord record) {
+    byte[] key = record.key();
+    return record.bucket().equals(BUCKET) && key.length > 0 && key[0] == MembershipCodec.MEMBER
+        ? Optional.of(MembershipCodec.decodeMember(key, record.value()))
+        : Optional.empty();
+  }
+
   /** Throws IllegalArgumentException if the store has the feature level of a later release. */
   public static void checkLevel(Bucket from) {
     from.get(LEVEL).ifPresent(MembershipCodec::checkLevel);

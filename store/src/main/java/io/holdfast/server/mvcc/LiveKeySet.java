@@ -23,18 +23,20 @@ public final class LiveKeySet {
   private int used;
 
   /**
-   * Processes the next record.
+   * Processes the next record, and returns its key.
    *
    * @throws IllegalArgumentException if its layout is unknown
    */
-  public void learn(long revision, byte[] record) {
+  public byte[] learn(long revision, byte[] record) {
     codec.read(revision, record);
     if (2 * used >= hashes.length) {
       grow();
     }
-    int place = place(hash(codec.key()));
+    byte[] key = codec.key();
+    int place = place(hash(key));
     alive.set(place, !codec.isTombstone());
     leases[place] = codec.leaseId();
+    return key;
   }
 
   /** Returns the number of live keys. */

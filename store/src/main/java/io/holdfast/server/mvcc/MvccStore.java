@@ -49,9 +49,6 @@ public final class MvccStore {
   static final byte[] COMPACT_REVISION = ascii("compactRevision");
   private static final byte[] REMOVED_REVISION = ascii("removedRevision");
 
-  /** Releases that do not know this record ignore it. */
-  private static final byte[] RESTORED_REVISION = ascii("restoredRevision");
-
   private final Bucket state;
   private final ValueSeal seal;
   private final KeyTree tree;
@@ -74,6 +71,8 @@ public final class MvccStore {
   private volatile long currentRevision;
   private volatile long compactRevision;
   private volatile long restoredRevision;
+  private volatile long awaitedRevision;
+  private final long copiedRevision;
   private volatile long keyCount;
   private volatile boolean compacting;
   private boolean broken;
@@ -81,7 +80,9 @@ public final class MvccStore {
 
   private MvccStore(Backend backend, MvccOptions options, KeyTree tree) {
     this.state = backend.bucket(BUCKET);
-    this.restoredRevision = readRevision(state, RESTORED_REVISION);
+    this.restoredRevision = readRevision(state, RestoreMarks.RESTORED);
+    this.awaitedRevision = readRevision(state, RestoreMarks.AWAITED);
+    this.copiedRevision = readRevision(state, RestoreMarks.COPIED);
     this.seal = options.seal();
     this.tree = tree;
     this.cache = new ValueCache(tree, options.valueCacheBytesMax());
@@ -132,6 +133,11 @@ public final class MvccStore {
   /** Keys alive at the latest revision. Any thread. */
   public long keyCount() {
     return keyCount;
+  }
+
+  /** Whether a compaction up to the current revision would be accepted and has work. Any thread. */
+  public boolean hasOldRevisions() {
+    return compactRevision < currentRevision && revisions.size() > keyCount;
   }
 
   /** What the key index takes on the heap, about. Any thread. */
@@ -294,7 +300,7 @@ public final class MvccStore {
       throw EtcdError.FUTURE_REVISION.asException();
     }
     keeper.giveUp();
-    writeRevision(COMPACT_REVISION, revision);
+    writeRevision(state, COMPACT_REVISION, revision);
     // Published before anything is removed: readers look at it again when they are done.
     compactRevision = revision;
     startRemoval(revision);
@@ -316,7 +322,7 @@ public final class MvccStore {
     if (compactor.step(recordsMax)) {
       return true;
     }
-    writeRevision(REMOVED_REVISION, compactRevision);
+    writeRevision(state, REMOVED_REVISION, compactRevision);
     compacting = false;
     return false;
   }
@@ -586,7 +592,7 @@ public final class MvccStore {
     compacting = true;
   }
 
-  private void writeRevision(byte[] name, long revision) {
+  static void writeRevision(Bucket state, byte[] name, long revision) {
     state.put(name, ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
   }
 
@@ -609,10 +615,44 @@ public final class MvccStore {
   public void bumpAndCompact(long revision) {
     InvariantViolation.check(
         revision > currentRevision, "revisions only grow", revision + " after " + currentRevision);
-    writeRevision(COMPACT_REVISION, revision);
+    keeper.giveUp();
+    state.remove(RestoreMarks.AWAITED);
+    writeRevision(state, COMPACT_REVISION, revision);
     compactRevision = revision;
     currentRevision = revision;
+    awaitedRevision = NEVER_COMPACTED;
     startRemoval(revision);
+  }
+
+  /**
+   * Compacts, except that a store with an {@link #awaitedRevision} takes a future revision as the
+   * first one of its restored cluster. Returns whether that has happened.
+   */
+  public boolean compactOrAgree(long revision) {
+    boolean agreed = awaitedRevision > 0 && revision > currentRevision;
+    if (agreed) {
+      bumpAndCompact(revision);
+    } else {
+      compact(revision);
+    }
+    return agreed;
+  }
+
+  /**
+   * The revision that this member proposes for its restored cluster; below 1 once the members have
+   * agreed on one. It differs between members, so applying may depend only on whether it is set.
+   * Any thread.
+   */
+  public long awaitedRevision() {
+    return awaitedRevision;
+  }
+
+  /**
+   * The revision at which the store was last restored under other member or host names, as for a
+   * test. It is below 1 if that never happened. Any thread.
+   */
+  public long copiedRevision() {
+    return copiedRevision;
   }
 
   /**
@@ -625,13 +665,8 @@ public final class MvccStore {
 
   /** Makes the current revision the {@link #restoredRevision}. */
   public void markRestored() {
-    markRestored(state, currentRevision);
+    writeRevision(state, RestoreMarks.RESTORED, currentRevision);
     restoredRevision = currentRevision;
-  }
-
-  /** The same for the {@link #BUCKET} of a store that is being built. */
-  public static void markRestored(Bucket state, long revision) {
-    state.put(RESTORED_REVISION, ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
   }
 
   private static long readRevision(Bucket bucket, byte[] name) {

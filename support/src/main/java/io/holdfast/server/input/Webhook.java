@@ -67,6 +67,7 @@ public record Webhook(
   private static final String SECRET_PREFIX = "whsec_";
   private static final int SECRET_BYTES = 32;
   private static final int PORT_MAX = 65_535;
+  private static final String SET_AT = "set-at-revision";
   private static final String FORMAT = "1";
 
   /**
@@ -162,6 +163,21 @@ public record Webhook(
       fields.put("text-format", textFormat.map(Enum::name).orElse(""));
     }
     return Writers.properties(fields);
+  }
+
+  /**
+   * Encodes a webhook that a user sets at a revision of the store. Unlike the key's own revision,
+   * that one stays the same when the value is encrypted again.
+   */
+  public String encode(long revision) {
+    return encode() + Writers.properties(Map.of(SET_AT, Long.toString(revision)));
+  }
+
+  /** Returns the revision at which a stored webhook was set; 0 if it does not say. */
+  public static long setAt(String text) {
+    return read(
+            text, List.of(FORMAT, FORMAT_OF_LEVEL_10), field -> Long.parseLong(field.apply(SET_AT)))
+        .orElse(0L);
   }
 
   /** Decodes a stored webhook; empty if it is in another format. */

@@ -20,8 +20,8 @@ import picocli.CommandLine.Parameters;
       "  holdfast compaction 120000",
       "",
       "Current values are not affected. `endpoint status -w json` shows the current"
-          + " revision. Members started with --auto-compaction-retention compact"
-          + " automatically."
+          + " revision. Members compact automatically when the store is nearly full, or as"
+          + " --auto-compaction-retention says."
     })
 public final class CompactionCommand implements Callable<Integer> {
   @Mixin private StoreOptions store;

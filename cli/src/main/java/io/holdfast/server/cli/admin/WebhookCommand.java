@@ -103,7 +103,8 @@ public final class WebhookCommand extends Group {
           Webhook hook =
               new Webhook(url, secret, application.target(), events, links, profiles, format);
           List<String> warnings = WebhookFilter.check(connection, hook);
-          connection.put(Webhook.DEFINITIONS + name, hook.encode());
+          String key = Webhook.DEFINITIONS + name;
+          connection.put(key, hook.encode(connection.range(KeyRange.single(key)).revision()));
           application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
           warnings.stream().map(TerminalText::line).forEach(store::complain);
           if (!SecureUrl.isSecure(url)) {

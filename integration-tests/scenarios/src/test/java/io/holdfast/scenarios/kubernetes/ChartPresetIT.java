@@ -129,7 +129,7 @@ class ChartPresetIT {
         "--archive-s3-credentials-file=/etc/holdfast/s3/credentials",
         "mountPath: /etc/holdfast/s3",
         "--encryption-key-file=",
-        "HOLDFAST_BUMP_BY_CLOCK",
+        "--mark-compacted",
         "--bump-revision=2000000000");
   }
 

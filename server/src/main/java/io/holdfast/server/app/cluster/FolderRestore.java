@@ -79,8 +79,7 @@ final class FolderRestore {
     }
     folder.listMembers("new", Set.of());
     certificates.renewExpiring();
-    long restored =
-        revision + RestoredRevision.bump(revision, known, RestoredRevision.USUAL_BUMP, now);
+    long restored = RestoredRevision.beyond(known, now);
     String token = PreparedRestore.newToken(now);
     String file = PreparedRestore.fileName(token);
     for (MemberFolder member : folder.members()) {

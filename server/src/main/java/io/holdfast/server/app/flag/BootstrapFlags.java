@@ -54,10 +54,11 @@ public final class BootstrapFlags {
       new Flag(
           "initial-restore-bump-revision",
           Flag.Group.CLUSTER,
-          new FlagType.Whole(1, Long.MAX_VALUE, "number"),
-          "1000000000",
+          new FlagType.Whole(0, Long.MAX_VALUE, "number"),
+          "0",
           Flag.Support.USED,
-          "Amount by which --initial-restore-file raises the revision. It must be equal on all members.");
+          "Amount by which --initial-restore-file raises the revision, equal on all members. 0 means"
+              + " beyond any revision that clients have seen.");
 
   private BootstrapFlags() {}
 

@@ -266,7 +266,7 @@ public final class Flags {
           BOOL,
           "false",
           "Keep this member's data, remove all other members and start as a"
-              + " single-member cluster. For disaster recovery; set it for one start only.");
+              + " single-member cluster. For disaster recovery; it acts once, even if it stays set.");
 
   public static final Flag AUTH_TOKEN =
       used(
@@ -474,9 +474,10 @@ public final class Flags {
           Group.LIMITS,
           "auto-compaction-retention",
           TEXT,
-          "0",
+          "",
           "History that auto-compaction keeps: a duration such as 5m or 24 (hours) in"
-              + " periodic mode, otherwise a number of revisions. 0 disables auto-compaction.");
+              + " periodic mode, otherwise a number of revisions. 0 disables auto-compaction. By"
+              + " default, the oldest revisions are compacted when the store is nearly full.");
   public static final Flag MAX_CONCURRENT_STREAMS =
       used(
           Group.LIMITS,

@@ -64,7 +64,10 @@ public record ChainReplay(Disk disk, Path scratch, KeyRing keys, Interlude betwe
       Path file = scratch.resolve("db");
       BackupAbout base = load(chain, file);
       try (Backend backend = Backend.open(disk, file, BackendOptions.defaults())) {
-        Applier state = applier(backend);
+        SealedValues seal = new SealedValues(keys);
+        MvccStore store =
+            MvccStore.open(backend, new MvccOptions(VALUE_CACHE_BYTES).withSeal(seal));
+        Applier state = applier(backend, store, seal);
         apply(chain, index, state);
         return use.of(state, base);
       }
@@ -104,16 +107,15 @@ public record ChainReplay(Disk disk, Path scratch, KeyRing keys, Interlude betwe
   }
 
   /**
-   * Creates the state machine that applies the archived entries. Its clock stands still, so a lease
-   * ends only where a log entry revokes it.
+   * Creates a state machine that applies log entries without a Raft node. Its clock stands still,
+   * so a lease ends only where a log entry revokes it.
    */
-  private Applier applier(Backend backend) {
-    SealedValues seal = new SealedValues(keys);
+  public static Applier applier(Backend backend, MvccStore store, SealedValues seal) {
     CommandCodec codec = new CommandCodec(seal);
     Applier applier =
         new Applier(
             backend,
-            MvccStore.open(backend, new MvccOptions(VALUE_CACHE_BYTES).withSeal(seal)),
+            store,
             new Lessor(
                 backend.bucket(Applier.LEASE_BUCKET), LessorOptions.forElectionTimeout(1_000)),
             new TokenBook(1),

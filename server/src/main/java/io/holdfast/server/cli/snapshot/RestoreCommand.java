@@ -113,28 +113,16 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--bump-revision",
       paramLabel = "number",
-      defaultValue = "0",
       description =
-          "Increase the revision by this amount, so that it exceeds any revision that"
-              + " clients have seen.")
-  private long revisionBump;
+          "Increase the revision by at least this amount. It always goes beyond any revision that"
+              + " clients have seen, except that 0 keeps the revision and the history.")
+  private Long revisionBump;
 
   @Option(
       names = "--mark-compacted",
       description =
-          "Mark earlier revisions as compacted, which cancels watches on them. Required"
-              + " with --bump-revision.")
+          "Mark all earlier revisions as compacted, as every increase of the revision does.")
   private boolean markCompacted;
-
-  /** The chart sets the variable, because an earlier image would refuse the option. */
-  @Option(
-      names = "--bump-by-clock",
-      defaultValue = "${env:HOLDFAST_BUMP_BY_CLOCK:-false}",
-      description =
-          "With --bump-revision, count from the highest revision in the archive, and go at least"
-              + " to the microseconds since 2026, so that no two restores give the same revision."
-              + " Only for a single member (env: HOLDFAST_BUMP_BY_CLOCK).")
-  private boolean byClock;
 
   @Option(
       names = "--skip-hash-check",
@@ -145,16 +133,11 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (revisionBump < 0) {
-      throw usage("--bump-revision " + revisionBump + ": must be greater than 0");
+    if (revisionBump != null && revisionBump < 0) {
+      throw usage("--bump-revision " + revisionBump + ": must not be negative");
     }
-    if (revisionBump > 0 != markCompacted) {
-      throw usage("--bump-revision and --mark-compacted must be used together");
-    }
-    if (byClock && (revisionBump == 0 || member().initialCluster().size() > 1)) {
-      throw usage(
-          "--bump-by-clock requires --bump-revision and a single member, because several would get"
-              + " different revisions: restore those with `holdfast cluster restore`");
+    if (keepsRevision() && markCompacted) {
+      throw usage("--bump-revision 0 keeps the history: remove it or --mark-compacted");
     }
     if (archived.isAskedFor() == (file != null)) {
       throw usage(
@@ -164,10 +147,12 @@ final class RestoreCommand implements Callable<Integer> {
     }
     Restore.Result result = file == null ? restoredFromArchive() : restored(file);
     System.out.printf(
-        "Restored %d %s at revision %d into %s: member %x of new cluster %x%n",
+        "Restored %d %s at %s into %s: member %x of new cluster %x%n",
         result.keyCount(),
         result.keyCount() == 1 ? "key" : "keys",
-        result.revision(),
+        !keepsRevision() && member().initialCluster().size() > 1
+            ? "a revision that the members choose at their first start"
+            : "revision " + result.revision(),
         directory(),
         result.memberId(),
         result.clusterId());
@@ -177,17 +162,11 @@ final class RestoreCommand implements Callable<Integer> {
               + " disarm`%n",
           alarm.type().wireName());
     }
-    if (revisionBump == 0) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "holdfast: warning: if the old cluster got beyond revision "
-                  + result.revision()
-                  + ", its revisions and the fencing tokens of locks are now given out again, and"
-                  + " watchers can miss changes. To prevent that, restore every member with"
-                  + " --bump-revision 1000000000 --mark-compacted");
-    }
     return 0;
+  }
+
+  private boolean keepsRevision() {
+    return revisionBump != null && revisionBump == 0;
   }
 
   private Restore.Result restoredFromArchive() {
@@ -227,10 +206,10 @@ final class RestoreCommand implements Callable<Integer> {
           new Restore.Plan(
               saved,
               member(),
-              revisionBump,
+              revisionBump == null ? 0 : revisionBump,
               hashSkipped,
               Optional.ofNullable(etcdWalDirectory),
-              byClock ? OptionalLong.of(archived.highestRevision()) : OptionalLong.empty());
+              keepsRevision() ? OptionalLong.empty() : OptionalLong.of(archived.highestRevision()));
       if (file != null && archived.keys().areGiven()) {
         RequiredKeys required = new RequiredKeys();
         SavedState.of(disk, saved, hashSkipped, bytes -> {})

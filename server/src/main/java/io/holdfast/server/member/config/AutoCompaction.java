@@ -4,6 +4,9 @@ import java.time.Duration;
 
 /** Which history the leader gives up by itself. */
 public sealed interface AutoCompaction {
+  /** The oldest revisions, and only when the quota or the key index is nearly full. */
+  record WhenFull() implements AutoCompaction {}
+
   /** None: a client compacts. */
   record Off() implements AutoCompaction {}
 

@@ -24,10 +24,10 @@ final class AutoCompactor implements Duty {
     this.schedule = schedule;
   }
 
-  /** Empty when it is switched off. */
+  /** Empty without a retention. */
   static Optional<Duty> of(MemberContext member, CommandPath commands) {
     AutoCompaction setting = member.config().autoCompaction();
-    if (setting instanceof AutoCompaction.Off) {
+    if (setting instanceof AutoCompaction.Off || setting instanceof AutoCompaction.WhenFull) {
       return Optional.empty();
     }
     CompactionSchedule schedule =

@@ -24,6 +24,7 @@ public final class Duties implements AutoCloseable {
   private final DataComparison comparison;
   private final Scrubber scrubber;
   private final SecureBootstrap bootstrap;
+  private final RevisionAgreement revision;
   private final List<Turns> duties = new ArrayList<>();
   private Optional<ScheduledFuture<?>> ticks = Optional.empty();
 
@@ -59,6 +60,10 @@ public final class Duties implements AutoCloseable {
     bootstrap = new SecureBootstrap(replica, useCases);
     if (!bootstrap.done().isDone()) {
       add(bootstrap);
+    }
+    revision = new RevisionAgreement(replica);
+    if (!revision.done().isDone()) {
+      add(revision);
     }
     add(new MissingLeader(replica));
     add(new LevelRecording(replica.commands()));
@@ -103,6 +108,10 @@ public final class Duties implements AutoCloseable {
 
   public SecureBootstrap bootstrap() {
     return bootstrap;
+  }
+
+  public RevisionAgreement revision() {
+    return revision;
   }
 
   public Scrubber scrubber() {

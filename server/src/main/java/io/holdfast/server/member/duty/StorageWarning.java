@@ -36,8 +36,8 @@ public final class StorageWarning implements Duty {
               : "the key index uses " + (int) (100 * index) + "% of its share of the heap";
       return Optional.of(
           use
-              + ", and puts are rejected at 100%. Old revisions count until they are compacted:"
-              + " set --auto-compaction-retention, delete keys and compact, or raise the "
+              + ", and puts are rejected at 100%: delete keys, shorten or remove any"
+              + " --auto-compaction-retention, or raise the "
               + (data >= index ? "quota" : "heap size"));
     }
   }

@@ -5,6 +5,7 @@ import io.holdfast.server.apply.Membership;
 import io.holdfast.server.backend.BackendLoader;
 import io.holdfast.server.backend.StoredRecord;
 import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.mvcc.RestoreMarks;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Writes records into a new store on a background thread while the caller reads the next ones,
@@ -99,8 +101,10 @@ final class BackgroundLoading implements AutoCloseable {
    * does.
    *
    * @param membership the members of the new cluster
+   * @param marks records the restore in the store
    */
-  void finish(Membership membership, long revision, long appliedIndex, long appliedTerm)
+  void finish(
+      Membership membership, Consumer<RestoreMarks> marks, long appliedIndex, long appliedTerm)
       throws IOException {
     handOver();
     for (Future<?> loaded : underWay) {
@@ -108,7 +112,7 @@ final class BackgroundLoading implements AutoCloseable {
     }
     MemberDirectory.replace(loader.bucket(MemberDirectory.BUCKET), membership);
     level.ifPresent(record -> loader.bucket(record.bucket()).put(record.key(), record.value()));
-    MvccStore.markRestored(loader.bucket(MvccStore.BUCKET), revision);
+    marks.accept(new RestoreMarks(loader.bucket(MvccStore.BUCKET)));
     loader.finish(appliedIndex, appliedTerm);
   }
 

@@ -108,7 +108,7 @@ final class BootstrapMarker {
         + String.join(",", members)
         + " --initial-advertise-peer-urls "
         + String.join(",", config.initialAdvertisePeerUrls())
-        + " --initial-cluster-token NEW_TOKEN --bump-revision 1000000000 --mark-compacted";
+        + " --initial-cluster-token NEW_TOKEN";
   }
 
   private static StartupException unusable(Path file, IOException e) {

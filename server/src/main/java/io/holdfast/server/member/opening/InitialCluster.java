@@ -40,10 +40,15 @@ public record InitialCluster(MemberIdentity identity, List<MemberRecord> founder
    * @throws StartupException when the configuration contradicts itself
    */
   static InitialCluster of(MemberConfig config) {
+    return of(config, config.initialClusterToken());
+  }
+
+  /** The same with another token than the configured one. */
+  static InitialCluster of(MemberConfig config, String token) {
     checkInitialCluster(config);
     SortedMap<Long, MemberRecord> byId = new TreeMap<>(Long::compareUnsigned);
     for (Map.Entry<String, List<String>> member : config.initialCluster().entrySet()) {
-      long id = memberId(member.getValue(), config.initialClusterToken());
+      long id = memberId(member.getValue(), token);
       // The first entry must be equal everywhere, and DNS has no names. Each member publishes its
       // own.
       String name = config.discovery().isPresent() ? member.getValue().get(0) : member.getKey();
@@ -60,7 +65,7 @@ public record InitialCluster(MemberIdentity identity, List<MemberRecord> founder
                 + ": give each its own in --initial-cluster");
       }
     }
-    long own = memberId(config.initialCluster().get(config.name()), config.initialClusterToken());
+    long own = memberId(config.initialCluster().get(config.name()), token);
     return new InitialCluster(
         new MemberIdentity(clusterId(byId.keySet()), own), List.copyOf(byId.values()));
   }

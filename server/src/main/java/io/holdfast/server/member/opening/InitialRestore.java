@@ -10,6 +10,7 @@ import io.holdfast.server.wal.WalIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Restores {@code --initial-restore-file} before a member opens its data; see ADR 94. */
 public final class InitialRestore {
@@ -69,15 +70,17 @@ public final class InitialRestore {
       MemberEnvironment environment)
       throws IOException {
     new ClusterCheck(config, environment).checkFounding(outcome.cluster());
-    Restore.Plan plan = new Restore.Plan(backup.file(), config, outcome.revisionBump(), false);
+    long bump = outcome.revisionBump();
+    OptionalLong known = bump == 0 ? OptionalLong.of(0) : OptionalLong.empty();
+    Restore.Plan plan =
+        new Restore.Plan(backup.file(), config, bump, false, Optional.empty(), known);
     Restore.Result result =
         new Restore(environment.disk(), plan, bytes -> {}).run(outcome.cluster());
     LOGGER.log(
         System.Logger.Level.INFO,
         "restored "
             + backup.file()
-            + " at revision "
-            + result.revision()
+            + (plan.needsAgreement() ? "" : " at revision " + result.revision())
             + ", as the new cluster "
             + Long.toHexString(result.clusterId()));
   }

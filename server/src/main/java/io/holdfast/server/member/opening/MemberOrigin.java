@@ -52,7 +52,7 @@ public sealed interface MemberOrigin {
     Optional<MemberIdentity> found =
         keptIdentity(config, environment)
             .map(kept -> new MemberIdentity(kept.clusterId(), kept.memberId()));
-    if (config.statefulSet().isPresent() && !config.forceNewCluster()) {
+    if (config.statefulSet().isPresent() && !ForcedCluster.isDue(config, environment.disk())) {
       return new PodOrigin(config, environment, config.statefulSet().get()).decide(found);
     }
     if (found.isPresent()) {

@@ -33,7 +33,8 @@ public record RecoveredState(Restored restored, Membership known) {
     MemberIdentity identity = beginning.identity();
     Restored restored = files.storage().restored();
     Membership known = stored;
-    if (beginning instanceof MemberOrigin.Restart && !config.forceNewCluster()) {
+    boolean forced = ForcedCluster.isDue(config, environment.disk());
+    if (beginning instanceof MemberOrigin.Restart && !forced) {
       new ClusterCheck(config, environment).checkRestart(identity, restored, known);
     }
     if (MemberOrigin.isBlank(restored)) {
@@ -45,9 +46,11 @@ public record RecoveredState(Restored restored, Membership known) {
       known = first instanceof MemberOrigin.Joiner joiner ? joiner.known() : known;
     }
     refuseWithoutMembership(restored, known, files.directory());
-    if (config.forceNewCluster()) {
-      restored = ForcedCluster.force(files.storage().wal(), restored, identity, known, config);
-    } else if (known.isRemoved(identity.memberId())) {
+    if (forced) {
+      return ForcedCluster.force(files.storage(), restored, identity, known, config, environment);
+    }
+    ForcedCluster.skip(config, environment.disk());
+    if (known.isRemoved(identity.memberId())) {
       throw new MemberRemovedException(identity.memberId(), config.dataDirectory().toString());
     }
     return new RecoveredState(restored, known);

@@ -2,6 +2,7 @@ package io.holdfast.server.member.opening;
 
 import io.holdfast.server.alarm.Alarm;
 import io.holdfast.server.alarm.AlarmBook;
+import io.holdfast.server.alarm.AlarmType;
 import io.holdfast.server.apply.Applier;
 import io.holdfast.server.apply.MemberDirectory;
 import io.holdfast.server.backend.Backend;
@@ -23,6 +24,7 @@ import io.holdfast.server.lease.LessorOptions;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.mvcc.MvccOptions;
 import io.holdfast.server.mvcc.MvccStore;
+import io.holdfast.server.mvcc.RestoreMarks;
 import io.holdfast.server.raft.HardState;
 import io.holdfast.server.raft.SnapshotMetadata;
 import io.holdfast.server.wal.Wal;
@@ -31,6 +33,8 @@ import io.holdfast.server.wal.WalOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -43,6 +47,10 @@ import java.util.function.LongConsumer;
  * ids are new, so that nobody of the old cluster can ever talk to the new one. The log begins
  * behind the state, at index 1 of term 1: every member that is restored from the same file begins
  * the same.
+ *
+ * <p>By default the revision is raised to a {@link RestoredRevision}, which depends on the clock.
+ * Several members therefore only note theirs, and take the first leader's before they accept
+ * clients.
  *
  * <p>All is built beside its final place and gets its name at the very end, when every file and
  * directory is durable: an interrupted restore leaves no data directory that a member would open,
@@ -64,18 +72,23 @@ public final class Restore {
   private final LongConsumer progress;
   private final RequiredKeys encryptionKeys = new RequiredKeys();
 
+  private InitialCluster founding;
+
+  /** Whether no member has the name and the host of one in the backup. */
+  private boolean copy;
+
   /**
    * What is to be made.
    *
    * @param backup the file
    * @param member name, directories, peer URLs, first members and token of the new member, as its
    *     flags will say them
-   * @param revisionBump by how much the revision grows, so that no client takes the new history for
-   *     the one it knew; 0 for not at all. The history below is then compacted
+   * @param revisionBump by how much the revision grows; 0 for not at all. The history below a
+   *     raised revision is compacted
    * @param hashSkipped whether the SHA-256 at the file's end may be wrong or missing
    * @param etcdLog where the log of the etcd lies whose store it is, if not beside that
-   * @param byClockBeyond if present, {@link RestoredRevision} applies, with this as the highest
-   *     known revision
+   * @param highestKnown if present, the revision also grows to a {@link RestoredRevision}, with
+   *     this as the highest revision that is known apart from the backup
    */
   public record Plan(
       Path backup,
@@ -83,25 +96,21 @@ public final class Restore {
       long revisionBump,
       boolean hashSkipped,
       Optional<Path> etcdLog,
-      OptionalLong byClockBeyond) {
-    public Plan(
-        Path backup,
-        MemberConfig member,
-        long revisionBump,
-        boolean hashSkipped,
-        Optional<Path> etcdLog) {
-      this(backup, member, revisionBump, hashSkipped, etcdLog, OptionalLong.empty());
+      OptionalLong highestKnown) {
+    public Plan(Path backup, MemberConfig member, long revisionBump, boolean hashSkipped) {
+      this(backup, member, revisionBump, hashSkipped, Optional.empty(), OptionalLong.empty());
     }
 
-    public Plan(Path backup, MemberConfig member, long revisionBump, boolean hashSkipped) {
-      this(backup, member, revisionBump, hashSkipped, Optional.empty());
+    /** Whether several members each compute a revision, so that they must agree on one. */
+    public boolean needsAgreement() {
+      return highestKnown.isPresent() && member.initialCluster().size() > 1;
     }
   }
 
   /**
    * What was made.
    *
-   * @param revision of the new store
+   * @param revision of the new store; several members may agree on another one
    * @param alarms those that stand in it from the beginning
    */
   public record Result(
@@ -130,11 +139,15 @@ public final class Restore {
    *     cannot be written: nothing is left
    */
   public Result run() throws IOException {
-    return run(InitialCluster.of(plan.member()));
+    // A member that does not take part in the agreement would have other revisions. With other IDs,
+    // it cannot join.
+    String suffix = plan.needsAgreement() ? "-agreed" : "";
+    return run(InitialCluster.of(plan.member(), plan.member().initialClusterToken() + suffix));
   }
 
   /** Like {@link #run()}, for members that have drawn their IDs. */
-  Result run(InitialCluster founding) throws IOException {
+  Result run(InitialCluster cluster) throws IOException {
+    founding = cluster;
     Path target = plan.member().dataDirectory().toAbsolutePath().normalize();
     Optional<Path> walTarget =
         plan.member().walDirectory().map(path -> path.toAbsolutePath().normalize());
@@ -150,8 +163,8 @@ public final class Restore {
       if (walTarget.isEmpty()) {
         disk.createDirectory(wal);
       }
-      Result result = fill(founding, building.resolve("snap").resolve("db"));
-      writeLog(founding, wal);
+      Result result = fill(building.resolve("snap").resolve("db"));
+      writeLog(wal);
       RestoredMarker.create(disk, building);
       disk.syncDirectory(building.resolve("snap"));
       disk.syncDirectory(wal);
@@ -173,7 +186,7 @@ public final class Restore {
     return encryptionKeys;
   }
 
-  private Result fill(InitialCluster founding, Path file) throws IOException {
+  private Result fill(Path file) throws IOException {
     SavedState saved = SavedState.of(disk, plan.backup(), plan.hashSkipped(), progress);
     if (plan.etcdLog().isEmpty() && saved instanceof EtcdReader etcd && etcd.isWithoutItsLog()) {
       throw new IOException(
@@ -182,8 +195,10 @@ public final class Restore {
     }
     Set<String> leftOut = saved instanceof BackupReader ? LEFT_OUT : Set.of();
     RestoreSummary state = new RestoreSummary();
+    Set<String> names = new HashSet<>();
     BackupReader.Contents contents;
     Optional<EtcdLog> log;
+    long first;
     try (BackgroundLoading loader =
         new BackgroundLoading(BackendLoader.create(disk, file, BackendOptions.defaults()))) {
       contents =
@@ -195,13 +210,26 @@ public final class Restore {
                   loader.add(record);
                 } else if (MemberDirectory.isLevel(record)) {
                   loader.keepLevel(record);
+                } else {
+                  MemberDirectory.memberIn(record)
+                      .ifPresent(one -> names.addAll(names(one.name(), one.peerUrls())));
                 }
               });
       log =
           saved instanceof EtcdReader etcd
               ? etcd.laterChanges(contents, plan.etcdLog())
               : Optional.empty();
-      loader.finish(founding.membership(), state.revision(), FIRST_INDEX, FIRST_TERM);
+      checkForCopy(names, contents.about().clusterId());
+      first = bumped(state.revision(), contents);
+      loader.finish(
+          founding.membership(),
+          marks -> {
+            if (log.isEmpty() && !state.hasAssignments()) {
+              mark(marks, state.revision(), first);
+            }
+          },
+          FIRST_INDEX,
+          FIRST_TERM);
     } catch (IllegalArgumentException e) {
       throw new IOException("its state is invalid: " + e.getMessage(), e);
     }
@@ -212,42 +240,70 @@ public final class Restore {
       if (log.isPresent()) {
         replay(log.get(), file);
       }
-      return log.isPresent() || plan.revisionBump() > 0
-          ? reopened(founding, contents, file)
-          : result(founding, contents, state.revision(), state.keyCount(), state.alarms());
+      return log.isPresent() || state.hasAssignments()
+          ? reopened(file, contents)
+          : result(contents, first, state.keyCount(), state.alarms());
     } catch (CorruptRecordException e) {
       throw new IOException("its state failed verification: " + e.getMessage(), e);
     }
   }
 
-  /** Where the history is not the one that was read, or is to grow. */
-  private Result reopened(InitialCluster founding, BackupReader.Contents contents, Path file)
-      throws IOException {
-    try (Backend backend = Backend.open(disk, file, BackendOptions.defaults())) {
-      MvccStore store = MvccStore.open(backend, MvccOptions.defaults());
-      if (plan.revisionBump() > 0) {
-        store.bumpAndCompact(bumped(store.currentRevision(), contents));
-        backend.commit(FIRST_INDEX, FIRST_TERM);
-        backend.sync();
-      }
-      List<Alarm> alarms = new AlarmBook(backend.bucket(Applier.ALARM_BUCKET)).all();
-      return result(founding, contents, store.currentRevision(), store.keyCount(), alarms);
+  private void checkForCopy(Set<String> originalNames, long originalId) {
+    copy =
+        plan.member().initialCluster().entrySet().stream()
+            .allMatch(
+                one -> Collections.disjoint(originalNames, names(one.getKey(), one.getValue())));
+    if (copy && founding.identity().clusterId() == originalId) {
+      // With the original's ID, a copy would extend and expire the original's WAL archive.
+      founding = InitialCluster.of(plan.member(), plan.member().initialClusterToken() + "-copy");
     }
   }
 
-  private static Result result(
-      InitialCluster founding,
-      BackupReader.Contents contents,
-      long revision,
-      long keyCount,
-      List<Alarm> alarms) {
+  /** A member's name alone is not enough: pods have the same one in every namespace. */
+  private static List<String> names(String member, List<String> peerUrls) {
+    return peerUrls.stream()
+        .map(url -> member + "@" + url.replaceAll("^\\w+://|:\\d+/?$", ""))
+        .toList();
+  }
+
+  /** Opens the store, which takes memory and time for all of its keys. */
+  private Result reopened(Path file, BackupReader.Contents contents) throws IOException {
+    try (Backend backend = Backend.open(disk, file, BackendOptions.defaults())) {
+      MvccStore store = MvccStore.open(backend, MvccOptions.defaults());
+      StaleAssignments.delete(store);
+      long first = bumped(store.currentRevision(), contents);
+      mark(new RestoreMarks(backend.bucket(MvccStore.BUCKET)), store.currentRevision(), first);
+      backend.commit(FIRST_INDEX, FIRST_TERM);
+      backend.sync();
+      List<Alarm> alarms = new AlarmBook(backend.bucket(Applier.ALARM_BUCKET)).all();
+      return result(contents, first, store.keyCount(), alarms);
+    }
+  }
+
+  /** Records the restore of a revision, and raises it to the new cluster's first one. */
+  private void mark(RestoreMarks marks, long restored, long first) {
+    marks.restoredAt(restored);
+    if (copy) {
+      marks.copiedAt(restored);
+    }
+    if (plan.needsAgreement()) {
+      marks.awaitBumpTo(first);
+    } else if (first > restored) {
+      marks.bumpTo(first);
+    }
+  }
+
+  private Result result(
+      BackupReader.Contents contents, long revision, long keyCount, List<Alarm> alarms)
+      throws IOException {
+    if (plan.needsAgreement() && alarms.stream().anyMatch(one -> one.type() == AlarmType.CORRUPT)) {
+      throw new IOException(
+          "it has a CORRUPT alarm, under which several members cannot agree on a revision: run"
+              + " `etcdctl alarm disarm` and save it again");
+    }
+    MemberIdentity identity = founding.identity();
     return new Result(
-        contents,
-        founding.identity().clusterId(),
-        founding.identity().memberId(),
-        revision,
-        keyCount,
-        alarms);
+        contents, identity.clusterId(), identity.memberId(), revision, keyCount, alarms);
   }
 
   /** Some old stores of etcd have keys whose leases are no more. */
@@ -276,25 +332,26 @@ public final class Restore {
   }
 
   private long bumped(long revision, BackupReader.Contents contents) throws IOException {
-    if (plan.revisionBump() > Long.MAX_VALUE / 2 - revision) {
+    long bump = plan.revisionBump();
+    if (bump > Long.MAX_VALUE / 2 - revision) {
       throw new StartupException(
           "--bump-revision "
-              + plan.revisionBump()
+              + bump
               + " leaves no revisions above "
               + revision
               + ": use a smaller number");
     }
-    if (plan.byClockBeyond().isEmpty()) {
-      return revision + plan.revisionBump();
+    if (plan.highestKnown().isEmpty()) {
+      return revision + bump;
     }
     Instant now = Instant.now();
     Instant created = RestoredRevision.timeOf(contents.about(), plan.backup());
     long known =
-        Math.max(plan.byClockBeyond().getAsLong(), RestoredRevision.aged(revision, created, now));
-    return revision + RestoredRevision.bump(revision, known, plan.revisionBump(), now);
+        Math.max(plan.highestKnown().getAsLong(), RestoredRevision.aged(revision, created, now));
+    return Math.max(known + bump, RestoredRevision.beyond(known, now));
   }
 
-  private void writeLog(InitialCluster founding, Path directory) {
+  private void writeLog(Path directory) {
     MemberIdentity identity = founding.identity();
     WalIdentity self = new WalIdentity(identity.memberId(), identity.clusterId());
     try (Wal wal = Wal.open(directory, WalOptions.defaults().withDisk(disk), self).wal()) {

@@ -25,6 +25,7 @@ final class RestoreSummary {
   private final LiveKeySet keys = new LiveKeySet();
   private final Set<Long> leases = new HashSet<>();
   private final List<Alarm> alarms = new ArrayList<>();
+  private boolean hasAssignments;
   private long compacted;
   private long newest;
 
@@ -41,7 +42,7 @@ final class RestoreSummary {
         }
         ByteBuffer revision = ByteBuffer.wrap(record.key());
         newest = revision.getLong();
-        keys.learn(newest, record.value());
+        hasAssignments |= StaleAssignments.KEYS.contains(keys.learn(newest, record.value()));
       }
       case Applier.LEASE_BUCKET -> leases.add(StoredLease.of(record).id());
       case Applier.ALARM_BUCKET -> alarms.add(AlarmBook.read(record));
@@ -66,6 +67,11 @@ final class RestoreSummary {
 
   List<Alarm> alarms() {
     return alarms.stream().sorted().toList();
+  }
+
+  /** Whether a rollout has selected an instance at any revision. */
+  boolean hasAssignments() {
+    return hasAssignments;
   }
 
   /** Whether an existing key refers to a lease that does not exist. */

@@ -17,30 +17,25 @@ import java.time.temporal.ChronoUnit;
  * years.
  */
 public final class RestoredRevision {
-  public static final long USUAL_BUMP = 1_000_000_000;
+  private static final long BUMP_MIN = 1_000_000_000;
 
   private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
   private RestoredRevision() {}
 
   /**
-   * Returns the amount to add to a backup's revision.
+   * Returns the revision at which a restored cluster starts.
    *
-   * @param highestKnown the highest revision that the cluster is known to have reached apart from
-   *     this backup, or 0
-   * @param leastBump the minimum by which the restored revision must exceed both that and the
-   *     backup's revision
+   * @param highestKnown the highest revision that the cluster is known to have reached
    */
-  public static long bump(long revision, long highestKnown, long leastBump, Instant now) {
-    return Math.max(
-        Math.max(0, highestKnown - revision) + leastBump,
-        ChronoUnit.MICROS.between(EPOCH, now) - revision);
+  public static long beyond(long highestKnown, Instant now) {
+    return Math.max(highestKnown + BUMP_MIN, ChronoUnit.MICROS.between(EPOCH, now));
   }
 
   /**
    * Returns an upper bound for the current revision of a cluster that was at {@code revision} at
    * the time {@code then}. It assumes one write every two microseconds, which is faster than a
-   * cluster writes. That is half the rate of the time-based minimum in {@link #bump}, so the
+   * cluster writes. That is half the rate of the time-based minimum in {@link #beyond}, so the
    * minimum eventually overtakes this estimate.
    */
   public static long aged(long revision, Instant then, Instant now) {

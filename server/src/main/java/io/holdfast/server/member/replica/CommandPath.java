@@ -40,6 +40,7 @@ public final class CommandPath {
   private final TimeoutCauses causes;
   private final SpaceKeeper space;
   private final SpaceReserve reserve;
+  private final RoomCompactor room;
   private final WriteAnnotations annotations;
   private final ClusterLevels levels;
   private final HeapUse heap;
@@ -66,6 +67,7 @@ public final class CommandPath {
     this.pending = pending;
     this.causes = causes;
     this.reserve = new SpaceReserve(disk);
+    this.room = new RoomCompactor(member, heap, this::propose);
     this.space =
         new SpaceKeeper(
             member.identity().memberId(),
@@ -99,7 +101,8 @@ public final class CommandPath {
 
   /** Measures the free space. It is called about ten times a second, by one thread. */
   public void checkSpace(long nowNanos) {
-    space.tick(nowNanos);
+    room.tick();
+    space.tick(nowNanos, room.mayMakeRoom());
     if (!heap.isFull() && !space.lacks(1)) {
       reserve.refill();
     }
@@ -137,6 +140,16 @@ public final class CommandPath {
     if (write.requester().has(Exemption.RESERVE) && isFullFor(command) && reserve.take(write)) {
       return next.proceed(write);
     }
+    long cost = SpaceCost.bytes(command);
+    return room.delays(cost)
+        ? room.awaitRoom(cost)
+            .thenCompose(fits -> fits ? checkCapacity(write, next) : checkLimits(write, next))
+        : checkLimits(write, next);
+  }
+
+  private CompletionStage<Response<CommandResult>> checkLimits(
+      WriteRequest write, WriteCheck.Next next) {
+    Command command = write.command();
     heap.check(command);
     Optional<CompletionStage<Void>> refusal = space.refusal(command);
     if (refusal.isPresent()) {
@@ -270,6 +283,7 @@ public final class CommandPath {
   /** Gives up everything that waits. */
   public void stop() {
     pending.failAll(EtcdError.SERVER_STOPPED);
+    room.fail(EtcdError.SERVER_STOPPED.asException());
   }
 
   /** A registered command on its way into the log. */

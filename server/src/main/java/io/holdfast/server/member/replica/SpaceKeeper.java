@@ -102,15 +102,17 @@ public final class SpaceKeeper {
   /**
    * Looks whether what others proposed, or another process has written, has used up this member's
    * space. To be called about ten times a second, by one thread.
+   *
+   * @param compacting whether a compaction is about to bring the store back below its quota
    */
-  public void tick(long nowNanos) {
+  public void tick(long nowNanos, boolean compacting) {
     long spare = disk.look();
     allowanceBytes.set(
         spare > PLENTY_BYTES ? Long.MAX_VALUE : Math.max(0, spare) / GROWTH_FACTOR_MAX);
     long size = applier.backend().logicalBytes();
     boolean grown = size > sizeBefore;
     sizeBefore = size;
-    boolean overQuota = grown && size >= quotaBytes;
+    boolean overQuota = grown && size >= quotaBytes && !compacting;
     boolean due = nowNanos - lastRaisedNanos >= RAISE_INTERVAL_NANOS;
     if ((overQuota || spare < 0) && due && !applier.alarms().stands(own)) {
       lastRaisedNanos = nowNanos;

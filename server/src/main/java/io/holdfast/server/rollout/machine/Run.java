@@ -164,6 +164,14 @@ public record Run(
         now ? turn : turn.withRestored(false));
   }
 
+  /**
+   * Returns the progress in a restored store, which has no assignments: paused at the start of the
+   * current stage.
+   */
+  public Run afterRestore() {
+    return at(stage, Phase.CHOOSING, check, 0, 0, places).withPaused(true);
+  }
+
   public Run with(Turn next) {
     return new Run(
         id,

@@ -34,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,7 +140,8 @@ class EtcdRestoreTest {
     EtcdFixture.logRequest(log, 0, EtcdFixture.APPLIED + 1, 5, deletion);
     Files.write(elsewhere.resolve("0000000000000000-0000000000000000.wal"), log.toByteArray());
     MemberConfig config = MemberConfig.builder("m", directory.resolve("m")).build();
-    Restore.Plan plan = new Restore.Plan(store, config, 0, false, Optional.of(elsewhere));
+    Restore.Plan plan =
+        new Restore.Plan(store, config, 0, false, Optional.of(elsewhere), OptionalLong.empty());
     assertEquals(
         EtcdFixture.LAST + 1, new Restore(new RealDisk(), plan, read -> {}).run().revision());
   }
