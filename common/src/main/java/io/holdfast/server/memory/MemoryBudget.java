@@ -1,5 +1,6 @@
 package io.holdfast.server.memory;
 
+import io.holdfast.server.error.EtcdError;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,11 +21,12 @@ import java.util.function.LongSupplier;
  *
  * <p>Reservations come in three sizes, each with a queue of its own, so that large responses cannot
  * starve single values, nor those the small requests: large ones share 12/16 of the budget, medium
- * ones may fill it to 13/16, and small ones wholly. Requests that are arriving cannot wait, and may
- * fill it to 15/16. Queued watch events, which can be read again later, get 4/16 and wait behind
- * the others. A crowd of stalled watchers all wait for the same revisions, so the first few streams
- * that wait for each revision go ahead of the rest. While memory is short, clients that have
- * stopped reading or sending are dropped.
+ * ones may fill it to 13/16, and small ones wholly. Responses that are ready to be sent cannot
+ * wait, and may fill it to 14/16; requests that are arriving may fill it to 15/16. Queued watch
+ * events, which can be read again later, get 4/16 and wait behind the others. A crowd of stalled
+ * watchers all wait for the same revisions, so the first few streams that wait for each revision go
+ * ahead of the rest. While memory is short, clients that have stopped reading or sending are
+ * dropped.
  */
 public final class MemoryBudget {
   /** The upper end of small reservations. */
@@ -153,6 +155,28 @@ public final class MemoryBudget {
     return reserved.get() > limit;
   }
 
+  /** Whether a response that is ready, and so cannot wait, may take this many more bytes. */
+  public boolean admitsResponse(long bytes) {
+    boolean fits = reserved.get() + bytes <= limit / 16 * 14;
+    if (!fits) {
+      wasShort = true;
+    }
+    return fits;
+  }
+
+  /**
+   * Counts a response for which there is no room, and returns the error to send instead of it.
+   *
+   * @param executed whether its request may have changed something
+   */
+  public EtcdError refuseResponse(long bytes, boolean executed) {
+    countRefusal();
+    if (executed) {
+      return EtcdError.RESPONSE_DROPPED;
+    }
+    return bytes > largestBytes() ? EtcdError.ANSWER_TOO_LARGE : EtcdError.TOO_MANY_REQUESTS;
+  }
+
   /** Requests that were refused for lack of memory. */
   public long refusalsTotal() {
     return refusals.sum();
@@ -216,7 +240,8 @@ public final class MemoryBudget {
     return nanoTime.getAsLong();
   }
 
-  boolean isHalfUsed() {
+  /** Whether more than half of the limit is reserved. */
+  public boolean isHalfUsed() {
     return reserved.get() > limit / 2;
   }
 
@@ -243,10 +268,14 @@ public final class MemoryBudget {
     return false;
   }
 
-  /** Whether a request that is arriving may grow now, ahead of everything that can wait. */
+  /**
+   * Whether a request that is arriving may grow now, ahead of everything that can wait. A tiny one
+   * always may, whatever responses hold: the limits on calls and connections bound their sum.
+   */
   boolean admitsRequest(long before, long after) {
     boolean fits =
-        reserved.get() + after - before <= (after <= SMALL_BYTES ? limit : limit / 16 * 15);
+        after <= OpenCalls.CALL_BYTES
+            || reserved.get() + after - before <= (after <= SMALL_BYTES ? limit : limit / 16 * 15);
     if (!fits) {
       wasShort = true;
     }

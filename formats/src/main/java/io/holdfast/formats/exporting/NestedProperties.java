@@ -55,18 +55,22 @@ final class NestedProperties {
     int depth = 0;
     for (String segment : PropertyName.segments(name)) {
       int end = startOfIndexes(segment);
-      node = node.members.computeIfAbsent(segment.substring(0, end), any -> new NestedProperties());
-      depth++;
+      node = child(node.members, segment.substring(0, end), depth++);
       for (Matcher index = INDEX.matcher(segment.substring(end)); index.find(); depth++) {
-        node =
-            node.elements.computeIfAbsent(
-                Integer.valueOf(index.group(1)), any -> new NestedProperties());
+        node = child(node.elements, Integer.valueOf(index.group(1)), depth);
       }
     }
     if (depth >= Tree.DEPTH_MAX) {
       throw cannotNest(name);
     }
     return node;
+  }
+
+  private static <K> NestedProperties child(Map<K, NestedProperties> children, K name, int depth) {
+    if (!children.containsKey(name)) {
+      Writers.holdNode(depth, children.isEmpty());
+    }
+    return children.computeIfAbsent(name, any -> new NestedProperties());
   }
 
   private static int startOfIndexes(String segment) {

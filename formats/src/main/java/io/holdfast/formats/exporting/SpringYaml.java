@@ -42,7 +42,12 @@ public final class SpringYaml {
               elements.size() < Tree.DEPTH_MAX
                   && elements.stream().reduce("", SpringNames::child).equals(name);
           SpringYaml node = root;
+          int depth = 0;
           for (String element : nests ? elements : List.of(name)) {
+            if (!node.members.containsKey(element)) {
+              Writers.holdNode(depth, node.members.isEmpty());
+            }
+            depth++;
             node = node.members.computeIfAbsent(element, any -> new SpringYaml(sorted));
           }
           node.value = Optional.of(value);

@@ -2,6 +2,7 @@ package io.holdfast.formats.exporting;
 
 import com.google.gson.GsonBuilder;
 import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.WorkMeter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +26,26 @@ public final class Writers {
 
   private static final Pattern INTEGER = Pattern.compile("0|-?[1-9]\\d{0,14}");
 
+  /** The memory of one level of a nested name: its node, its mapping and the writer's objects. */
+  private static final long LEVEL_BYTES = 900;
+
+  /**
+   * Each level indents up to two lines by two characters, in a buffer that doubles and is copied.
+   */
+  private static final long INDENT_BYTES = 12;
+
   private Writers() {}
+
+  /**
+   * Reports a new node of a tree to the {@link WorkMeter}. A tree of deep names, and its indented
+   * text, take far more memory than the names themselves.
+   *
+   * @param depth how many nodes are above it
+   * @param first whether it is its parent's first member, which makes the parent a mapping or list
+   */
+  static void holdNode(int depth, boolean first) {
+    WorkMeter.hold((first ? LEVEL_BYTES : 0) + INDENT_BYTES * depth);
+  }
 
   /**
    * Returns a {@code Boolean} or {@code Long} for text such as {@code true} or {@code 8080}, so

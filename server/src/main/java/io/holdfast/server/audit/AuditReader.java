@@ -1,7 +1,13 @@
 package io.holdfast.server.audit;
 
 import io.grpc.Context;
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.grpc.memory.CallMemory;
+import io.holdfast.server.memory.MemoryBudget;
+import io.holdfast.server.memory.Reservation;
+import io.holdfast.server.memory.ResponseMemory;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,10 +47,27 @@ final class AuditReader implements AutoCloseable {
   <T> CompletionStage<T> search(Context call, Supplier<T> search) {
     try {
       CompletableFuture<T> found = new CompletableFuture<>();
-      return found.completeAsync(search, turn -> queue(call, turn, found));
+      return found.completeAsync(() -> metered(call, search), turn -> queue(call, turn, found));
     } catch (RejectedExecutionException full) {
       return CompletableFuture.failedStage(EtcdError.TOO_MANY_REQUESTS.asException());
     }
+  }
+
+  /** Reserves what the search finds in the memory of the call, and fails if there is no room. */
+  private static <T> T metered(Context call, Supplier<T> search) {
+    Optional<Reservation> memory = CallMemory.ofResponse(call).map(ResponseMemory::reservation);
+    if (memory.isEmpty()) {
+      return search.get();
+    }
+    Reservation held = memory.get();
+    MemoryBudget budget = held.budget();
+    WorkMeter.Listener reserve =
+        (bytes, steps) -> {
+          if (bytes > held.bytes() && !held.tryAdd(bytes - held.bytes())) {
+            throw budget.refuseResponse(bytes, false).asException();
+          }
+        };
+    return WorkMeter.run(Long.MAX_VALUE, reserve, search);
   }
 
   private void queue(Context call, Runnable turn, CompletableFuture<?> found) {

@@ -1,5 +1,6 @@
 package io.holdfast.server.audit;
 
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.logfile.LogSnapshot.Part;
 import io.holdfast.server.mvcc.KeyRange;
 import java.io.BufferedReader;
@@ -22,6 +23,9 @@ final class AuditSearch {
 
   /** The size limit of a page, which ends with the first record that exceeds it. */
   private static final long PAGE_BYTES_MAX = 2 << 20;
+
+  /** The memory of one revision's author in the result and in the response. */
+  private static final long AUTHOR_BYTES = 400;
 
   private final AuditQuery query;
   private final List<AuditRecord> found = new ArrayList<>();
@@ -63,6 +67,7 @@ final class AuditSearch {
     } else if (found.size() == query.limit() || foundBytes >= PAGE_BYTES_MAX) {
       more = true;
     } else {
+      WorkMeter.hold(record.sizeBytes());
       found.add(record);
       foundBytes += record.sizeBytes();
     }
@@ -107,7 +112,8 @@ final class AuditSearch {
                     .filter(text -> hasRevisionWithin(text, fromRevision, toRevision))
                     .flatMap(AuditLine::parse)
                     .filter(record -> touches(record, key))
-                    .ifPresent(record -> users.put(record.revision(), Author.of(record))));
+                    .ifPresent(record -> {
+ if (users.put(record.revision(), Author.of(record)) == null) { WorkMeter.hold(AUTHOR_BYTES); } }));
       }
     }
     return users;

@@ -130,7 +130,7 @@ final class Bodies {
    * Returns the text of a configuration file in the given syntax that has all the properties.
    *
    * @param expansion replaces the {@code ${...}} references in a value; returns empty if they are
-   *     circular
+   *     circular or nested too deeply
    */
   static String file(
       Syntax syntax, List<Property> properties, Function<String, Optional<String>> expansion) {
@@ -200,6 +200,7 @@ final class Bodies {
         "A placeholder cannot be resolved",
         "The value of "
             + property.name()
-            + " has a circular reference. Fix it, or add resolvePlaceholders=false.");
+            + " has references that are circular or more than 64 levels deep. Fix it, or add"
+            + " resolvePlaceholders=false.");
   }
 }

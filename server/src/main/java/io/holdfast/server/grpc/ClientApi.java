@@ -106,7 +106,7 @@ public final class ClientApi implements AutoCloseable {
     health = new HealthGrpcService(useCases.health());
     List<ServerServiceDefinition> gated = new ArrayList<>();
     memory = options.memory();
-    MemoryGate memoryGate = new MemoryGate(LongCalls::mayWait);
+    MemoryGate memoryGate = new MemoryGate(LongCalls::mayWait, Rpc::mayWrite);
     ApiVersionGate apiVersionGate = new ApiVersionGate();
     boolean audited = useCases.extensions().find(RequestObserver.class).isPresent();
     List<ServerInterceptor> outermost = useCases.extensions().all(ServerInterceptor.class);

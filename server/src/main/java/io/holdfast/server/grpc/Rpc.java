@@ -1,6 +1,7 @@
 package io.holdfast.server.grpc;
 
 import io.grpc.MethodDescriptor;
+import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.member.ServerFeature;
 import java.util.List;
@@ -36,6 +37,24 @@ public record Rpc(
       ServerFeature.all().stream()
           .flatMap(one -> one instanceof GrpcFeature grpc ? grpc.rpcs().stream() : Stream.empty())
           .toList();
+
+  private static final Set<String> WRITES =
+      Stream.concat(
+              Stream.of(KVGrpc.getPutMethod(), KVGrpc.getDeleteRangeMethod(), KVGrpc.getTxnMethod()),
+              ALL.stream()
+                  .filter(rpc -> !rpc.traits.contains(Trait.READ_ONLY))
+                  .filter(rpc -> !rpc.privilege.equals(Optional.of(Privilege.AUDIT)))
+                  .map(Rpc::method))
+          .map(MethodDescriptor::getFullMethodName)
+          .collect(Collectors.toUnmodifiableSet());
+
+  /**
+   * Whether a call whose response can be large may have changed something. Such a response must not
+   * be refused with an error that invites a retry.
+   */
+  public static boolean mayWrite(MethodDescriptor<?, ?> method) {
+    return WRITES.contains(method.getFullMethodName());
+  }
 
   public static Rpc forUsers(String path, MethodDescriptor<?, ?> method, Trait... traits) {
     return new Rpc(path, method, AuthRules.Rule.USER, Optional.empty(), Set.of(traits));

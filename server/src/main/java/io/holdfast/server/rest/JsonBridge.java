@@ -9,6 +9,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.server.grpc.memory.GatewayCall;
+import io.holdfast.server.grpc.Rpc;
+import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.rest.JsonSplitter.MalformedJsonException;
 import io.holdfast.server.rest.stream.RequestMemory;
@@ -49,8 +51,28 @@ abstract class JsonBridge extends ClientCall.Listener<Message> {
 
   abstract Message parse(String json);
 
+  /** Starts to write a response of the gRPC call to the client. */
+  abstract void respond(Message message);
+
   /** Sends the error to the client and ends the response. */
   abstract void fail(Status status);
+
+  /**
+   * Refuses a large response if the network buffers of other responses have filled the memory
+   * budget since its data was reserved. Its own buffers would come on top.
+   */
+  @Override
+  public final void onMessage(Message message) {
+    if (method.getType().serverSendsOneMessage()
+        && !Rpc.mayWrite(method)
+        && message.getSerializedSize() > MemoryBudget.SMALL_BYTES
+        && !memory.budget().admitsResponse(0)) {
+      memory.budget().countRefusal();
+      fail(JsonMessages.noMemory());
+    } else {
+      respond(message);
+    }
+  }
 
   final void startCall(Metadata metadata) {
     callMemory.attachTo(metadata);

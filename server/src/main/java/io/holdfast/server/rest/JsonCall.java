@@ -127,7 +127,7 @@ final class JsonCall extends JsonBridge {
   }
 
   @Override
-  public void onMessage(Message message) {
+  void respond(Message message) {
     if (answered) {
       return;
     }

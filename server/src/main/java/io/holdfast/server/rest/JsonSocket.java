@@ -88,7 +88,7 @@ final class JsonSocket extends JsonBridge {
   }
 
   @Override
-  public void onMessage(Message message) {
+  void respond(Message message) {
     if (ended) {
       return;
     }

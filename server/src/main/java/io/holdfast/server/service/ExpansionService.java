@@ -11,7 +11,7 @@ import java.util.function.Function;
 public interface ExpansionService {
   /**
    * Returns a function that expands references to these properties, and leaves other references as
-   * they are. Its result is empty for a circular reference.
+   * they are. Its result is empty if references are circular or nested too deeply.
    */
   Function<String, Optional<String>> within(EffectiveConfig config);
 }

@@ -9,8 +9,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.okhttp.OkHttpChannelBuilder;
-import io.holdfast.api.etcdserverpb.KVGrpc;
-import io.holdfast.api.etcdserverpb.RangeRequest;
 import io.holdfast.api.etcdserverpb.WatchCreateRequest;
 import io.holdfast.api.etcdserverpb.WatchGrpc;
 import io.holdfast.api.etcdserverpb.WatchRequest;
@@ -21,10 +19,12 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 
 /** gRPC calls whose clients request no further messages. */
 final class StalledCalls implements StalledClients {
   private static final int CONNECTIONS = 10;
+  private static final String LEFT = "the client has left";
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final List<ClientCall<?, ?>> calls = new ArrayList<>();
@@ -53,13 +53,25 @@ final class StalledCalls implements StalledClients {
     return stalled;
   }
 
-  /** Ranges whose responses are not read. Some may be queued or refused. */
-  static StalledCalls reading(MemberProcess member, int count, RangeRequest range) {
+  /**
+   * Calls whose responses are not read. Some may be queued or refused.
+   *
+   * @param leave whether the calls that have been served are canceled, to make room for the rest
+   */
+  static <Q> StalledCalls reading(
+      MemberProcess member, int count, MethodDescriptor<Q, ?> method, Q request, BooleanSupplier leave) {
     StalledCalls stalled = new StalledCalls(member);
     for (int i = 0; i < count; i++) {
-      stalled.start(KVGrpc.getRangeMethod(), range).halfClose();
+      stalled.start(method, request).halfClose();
     }
-    stalled.awaitAnswers(count);
+    Waiting.until(
+        () -> {
+          if (leave.getAsBoolean()) {
+            stalled.answered.forEach(call -> call.cancel(LEFT, null));
+          }
+          return stalled.answered.size() == count;
+        },
+        () -> stalled.answered.size() + " of " + count + " calls were answered");
     return stalled;
   }
 
@@ -82,7 +94,7 @@ final class StalledCalls implements StalledClients {
         new ClientCall.Listener<>() {
           @Override
           public void onHeaders(Metadata headers) {
-            if (method.getType() == MethodDescriptor.MethodType.UNARY) {
+            if (method.getType().clientSendsOneMessage()) {
               answered.add(call);
             }
           }
@@ -94,7 +106,8 @@ final class StalledCalls implements StalledClients {
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            ends.add(status);
+            if (status.getCode() != Status.Code.CANCELLED || !LEFT.equals(status.getDescription())) {
+ ends.add(status); }
             answered.add(call);
           }
         },
@@ -109,6 +122,11 @@ final class StalledCalls implements StalledClients {
     Waiting.until(
         () -> ends.stream().anyMatch(StalledCalls::isDrop),
         () -> "no call was dropped for not reading; calls ended with " + ends);
+    assertServedOrRefused();
+  }
+
+  /** Asserts that no call has failed, except for lack of memory or for not reading. */
+  void assertServedOrRefused() {
     for (Status end : ends) {
       assertTrue(
           isDrop(end) || end.isOk() || end.getCode() == Status.Code.RESOURCE_EXHAUSTED,

@@ -3,6 +3,7 @@ package io.holdfast.scenarios.memory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.api.etcdserverpb.WatchRequest;
 import io.holdfast.harness.MemberProcess;
 import java.io.IOException;
@@ -63,7 +64,7 @@ class StalledClientsIT {
 
   @Test
   void unreadGrpcRanges() {
-    assertOthersAreServed(StalledCalls.reading(MEMBER.process(), READERS, UNREAD.range().build()));
+    assertOthersAreServed(StalledCalls.reading(MEMBER.process(), READERS, KVGrpc.getRangeMethod(), UNREAD.range().build(), () -> false));
   }
 
   @Test

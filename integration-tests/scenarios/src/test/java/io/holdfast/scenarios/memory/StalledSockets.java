@@ -1,6 +1,6 @@
 package io.holdfast.scenarios.memory;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.holdfast.harness.MemberProcess;
@@ -15,16 +15,18 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** HTTP/1.1 connections that read the status line of their response and nothing after it. */
 final class StalledSockets implements StalledClients {
-  private static final int RECEIVE_BUFFER_BYTES = 65_536;
+  private static final int RECEIVE_BUFFER_BYTES = 4096;
   private static final String OK = "HTTP/1.1 200";
+  private static final List<String> REFUSALS = List.of("HTTP/1.1 413", "HTTP/1.1 429");
 
   private final List<Socket> sockets = new ArrayList<>();
   private final List<Socket> served = new ArrayList<>();
 
-  private StalledSockets(MemberProcess member, int count, String request) throws IOException {
+  private StalledSockets(MemberProcess member, int count, String request, BooleanSupplier leave) throws IOException {
     URI address = URI.create("http://" + member.endpoint());
     for (int i = 0; i < count; i++) {
       Socket socket = new Socket();
@@ -34,24 +36,58 @@ final class StalledSockets implements StalledClients {
       socket.connect(new InetSocketAddress(address.getHost(), address.getPort()));
       socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
     }
-    for (Socket socket : sockets) {
+    List<Socket> waiting = new ArrayList<>(sockets);
+    while (!waiting.isEmpty()) {
+      Waiting.until(
+          () -> {
+            if (leave.getAsBoolean()) {
+              closeAll(served);
+              served.clear();
+            }
+            return waiting.removeIf(this::readStatus);
+          },
+          () -> waiting.size() + " of " + count + " requests have no response");
+    }
+  }
+
+  /** Returns whether the status has arrived. */
+  private boolean readStatus(Socket socket) {
+    try {
+      if (socket.getInputStream().available() < OK.length()) {
+        return false;
+      }
       String status =
           new String(socket.getInputStream().readNBytes(OK.length()), StandardCharsets.UTF_8);
       if (status.equals(OK)) {
         served.add(socket);
       } else {
-        assertEquals("HTTP/1.1 429", status);
+        assertTrue(REFUSALS.contains(status), status);
       }
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
   static StalledSockets get(MemberProcess member, int count, String path) throws IOException {
-    return new StalledSockets(member, count, head(member, "GET", path) + "\r\n");
+    return send(member, count, path, "", () -> false);
   }
 
   static StalledSockets post(MemberProcess member, int count, String path, Message message)
       throws IOException {
-    return new StalledSockets(member, count, postText(member, path, Json.of(message)));
+    return send(member, count, path, Json.of(message), () -> false);
+  }
+
+  /**
+   * Sends POST requests, or GET requests if the body is empty.
+   *
+   * @param leave whether the clients that have been served disconnect, to make room for the rest
+   */
+  static StalledSockets send(
+      MemberProcess member, int count, String path, String json, BooleanSupplier leave)
+      throws IOException {
+    String request = json.isEmpty() ? head(member, "GET", path) + "\r\n" : postText(member, path, json);
+    return new StalledSockets(member, count, request, leave);
   }
 
   private static String postText(MemberProcess member, String path, String json) {
@@ -90,6 +126,10 @@ final class StalledSockets implements StalledClients {
 
   @Override
   public void close() {
+    closeAll(sockets);
+  }
+
+  private static void closeAll(List<Socket> sockets) {
     try {
       for (Socket socket : sockets) {
         socket.close();

@@ -40,6 +40,23 @@ final class WebClient {
       return Json.parse(body);
     }
 
+    /** A sample of the page of metrics, which must have the status 200. */
+    double metric(String name) {
+      assertEquals(200, status, this::text);
+      return new String(body, StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith(name + " "))
+          .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+          .findFirst()
+          .orElseThrow();
+    }
+
+    /** The size of a response that must have the status 200. */
+    int bytes() {
+      assertEquals(200, status, this::text);
+      return body.length;
+    }
+
     /** Whether the request succeeded; the only failures allowed have one of these statuses. */
     boolean servedOr(Integer... refusals) {
       boolean served = status / 100 == 2;

@@ -1,11 +1,20 @@
 package io.holdfast.server.grpc.listener;
 
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.memory.MemoryBudget;
+import io.holdfast.server.memory.OpenCalls;
+import io.holdfast.server.memory.Reservation;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
@@ -15,11 +24,15 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Counts the requests and answers of one HTTP/1.1 connection, between the HTTP server and its
  * codec, so that the connection can end between two of them: when the client port departs, or when
  * the client sends nothing more but still wants its answers.
+ *
+ * <p>Every HTTP response passes here, so this also refuses those that their route writes in one
+ * piece, such as a file of the console, if the memory budget has no room for them.
  *
  * <p>On the connection's event loop.
  */
@@ -32,6 +45,10 @@ public final class HttpExchanges extends ChannelDuplexHandler {
     DEPARTURE
   }
 
+  private static final Refusal NO_MEMORY =
+      new Refusal(HttpResponseStatus.TOO_MANY_REQUESTS, EtcdError.TOO_MANY_REQUESTS.text());
+
+  private final Reservation unread;
   private ChannelHandlerContext context;
   private int unanswered;
   private boolean requestIsWhole = true;
@@ -45,6 +62,18 @@ public final class HttpExchanges extends ChannelDuplexHandler {
   private boolean lastAnswer;
 
   private boolean waiting;
+
+  /** Whether all unanswered requests are GET requests, which can be refused after they have run. */
+  private boolean onlyReads;
+
+  /**
+   * Starts with no requests.
+   *
+   * @param unread the memory of the response bytes that the client has not read
+   */
+  HttpExchanges(Reservation unread) {
+    this.unread = unread;
+  }
 
   /**
    * For a request that may wait for others without an end. A client that hangs up looks like one
@@ -96,7 +125,8 @@ public final class HttpExchanges extends ChannelDuplexHandler {
       ReferenceCountUtil.release(message);
       return;
     }
-    if (message instanceof HttpRequest) {
+    if (message instanceof HttpRequest request) {
+      onlyReads = (onlyReads || unanswered == 0) && request.method().equals(HttpMethod.GET);
       unanswered++;
       requestIsWhole = false;
     }
@@ -109,7 +139,8 @@ public final class HttpExchanges extends ChannelDuplexHandler {
   }
 
   @Override
-  public void write(ChannelHandlerContext to, Object message, ChannelPromise promise) {
+  public void write(ChannelHandlerContext to, Object given, ChannelPromise promise) {
+    Object message = given instanceof FullHttpResponse whole ? admitted(whole) : given;
     if (message instanceof HttpResponse head) {
       beginAnswer(head);
     }
@@ -124,6 +155,28 @@ public final class HttpExchanges extends ChannelDuplexHandler {
       }
     }
     to.write(message, written);
+  }
+
+  /** Returns the response, or a refusal in its place. */
+  private FullHttpResponse admitted(FullHttpResponse response) {
+    int bytes = response.content().readableBytes();
+    if (!onlyReads
+        || bytes <= OpenCalls.CALL_BYTES
+        || unread.bytes() + bytes <= MemoryBudget.SMALL_BYTES
+        || unread.budget().admitsResponse(bytes)) {
+      return response;
+    }
+    unread.budget().countRefusal();
+    response.release();
+    ByteBuf body = Unpooled.copiedBuffer(NO_MEMORY.body(), StandardCharsets.US_ASCII);
+    FullHttpResponse refusal =
+        new DefaultFullHttpResponse(response.protocolVersion(), NO_MEMORY.status(), body);
+    refusal
+        .headers()
+        .set(HttpHeaderNames.CONTENT_TYPE, Refusal.CONTENT_TYPE)
+        .setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes())
+        .setInt(HttpHeaderNames.RETRY_AFTER, 1);
+    return refusal;
   }
 
   private void beginAnswer(HttpResponse head) {

@@ -77,7 +77,9 @@ abstract sealed class InnerConnection permits Splice, StreamSplice {
     long total = responseBytes.addAndGet(bytes);
     unread.add(bytes);
     unread.awaitClientUnlessTiny(this::cutOff);
-    if (total > HIGH_BYTES && inner.isWritable()) {
+    // These bytes cannot be refused, so each client gets fewer of them as memory gets short.
+    long pauseBytes = unread.budget().isHalfUsed() ? LOW_BYTES : HIGH_BYTES;
+    if (total > pauseBytes && inner.isWritable()) {
       setInnerWritable(false);
       return true;
     }

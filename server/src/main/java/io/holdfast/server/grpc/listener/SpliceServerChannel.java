@@ -38,11 +38,12 @@ final class SpliceServerChannel extends LocalServerChannel {
    */
   private static final class Books extends ChannelDuplexHandler {
     private final InnerConnection splice;
-    private final HttpExchanges exchanges = new HttpExchanges();
+    private final HttpExchanges exchanges;
     private boolean begun;
 
     Books(InnerConnection splice) {
       this.splice = splice;
+      this.exchanges = new HttpExchanges(splice.unread);
     }
 
     @Override

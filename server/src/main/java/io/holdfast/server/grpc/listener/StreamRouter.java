@@ -134,6 +134,17 @@ final class StreamRouter extends Http2FrameListenerDecorator {
         : padding + splice.received(data, last);
   }
 
+  /**
+   * Hides the pings of HTTP clients from gRPC, which would close the connection if they are more
+   * frequent than its clients' may be. The decoder has already acknowledged the ping.
+   */
+  @Override
+  public void onPingRead(ChannelHandlerContext context, long data) throws Http2Exception {
+    if (http == null || (carriesGrpc && http.splices.isEmpty())) {
+      super.onPingRead(context, data);
+    }
+  }
+
   private StreamSplice spliceOf(int streamId) {
     return http == null ? null : http.splices.get(streamId);
   }

@@ -1,5 +1,6 @@
 package io.holdfast.server.grpc.memory;
 
+import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -56,7 +57,12 @@ public final class CallMemory extends ServerStreamTracer {
 
   /** Returns the memory in which the current unary call reserves its response. */
   public static Optional<ResponseMemory> ofResponse() {
-    return current().map(call -> call.memory);
+    return ofResponse(Context.current());
+  }
+
+  /** Like {@link #ofResponse()}, on any thread. */
+  public static Optional<ResponseMemory> ofResponse(Context context) {
+    return Optional.ofNullable(KEY.get(context)).map(call -> call.memory);
   }
 
   /** Whether the current call comes from the member's own HTTP server. */
@@ -174,10 +180,22 @@ public final class CallMemory extends ServerStreamTracer {
   }
 
   /**
+   * Returns the memory that a unary response takes until it is sent. The member's own HTTP server
+   * keeps it as Java objects, whose size is estimated unless it was measured while they were built.
+   */
+  long bytesHeldBy(Object response, long encodedBytes) {
+    return gateway.isPresent()
+            && reservation.bytes() < encodedBytes
+            && response instanceof Message message
+        ? MessageMemory.of(message)
+        : encodedBytes;
+  }
+
+  /**
    * Reserves memory for the response of a unary call. The memory that the call has already
    * reserved, for its request and for the data read from the store, is reused for the response.
    *
-   * @param bytes the encoded size of the response
+   * @param bytes see {@link #bytesHeldBy}
    * @param executed whether the request has changed something, so that it cannot be refused now
    * @return empty if the response fits; otherwise the error to send instead of it
    */
@@ -189,10 +207,7 @@ public final class CallMemory extends ServerStreamTracer {
             || reservation.tryAdd(missing)
             || (executed && !budget.isOverdrawn());
     if (!fits) {
-      budget.countRefusal();
-      EtcdError refusal =
-          bytes > budget.largestBytes() ? EtcdError.ANSWER_TOO_LARGE : EtcdError.TOO_MANY_REQUESTS;
-      return Optional.of(executed ? EtcdError.RESPONSE_DROPPED : refusal);
+      return Optional.of(budget.refuseResponse(bytes, executed));
     }
     if (gateway.isPresent()) {
       // This call comes from the member's own HTTP server, which keeps the response as Java

@@ -10,12 +10,10 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.holdfast.api.etcdserverpb.KVGrpc;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.memory.OpenCalls;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -34,21 +32,18 @@ public final class MemoryGate implements ServerInterceptor {
 
   private static final SparseLog LOG = SparseLog.of(System.getLogger(MemoryGate.class.getName()));
 
-  private static final Set<String> WRITES =
-      Set.of(
-          KVGrpc.getPutMethod().getFullMethodName(),
-          KVGrpc.getDeleteRangeMethod().getFullMethodName(),
-          KVGrpc.getTxnMethod().getFullMethodName());
-
   private final Predicate<MethodDescriptor<?, ?>> mayWait;
+  private final Predicate<MethodDescriptor<?, ?>> mayWrite;
 
   /**
    * Creates the interceptor for a gRPC server.
    *
    * @param mayWait whether a method's calls can block indefinitely, such as while another client
    *     holds a lock; these calls count against the limit on open watches
+   * @param mayWrite whether a method's calls may have changed something when their response is ready
    */
-  public MemoryGate(Predicate<MethodDescriptor<?, ?>> mayWait) {
+  public MemoryGate(Predicate<MethodDescriptor<?, ?>> mayWait, Predicate<MethodDescriptor<?, ?>> mayWrite) {
+    this.mayWrite = mayWrite;
     this.mayWait = mayWait;
   }
 
@@ -112,7 +107,7 @@ public final class MemoryGate implements ServerInterceptor {
     return Status.fromCodeValue(error.code().number()).withDescription(error.text());
   }
 
-  private static final class Counted<Q, R> extends SimpleForwardingServerCall<Q, R> {
+  private final class Counted<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final CallMemory memory;
     private boolean refused;
 
@@ -135,7 +130,7 @@ public final class MemoryGate implements ServerInterceptor {
         return;
       }
       Optional<EtcdError> refusal =
-          memory.reserveResponse(bytes, WRITES.contains(method.getFullMethodName()));
+          memory.reserveResponse(memory.bytesHeldBy(message, bytes), mayWrite.test(method));
       if (refusal.isPresent()) {
         refused = true;
         super.close(status(refusal.get()), new Metadata());

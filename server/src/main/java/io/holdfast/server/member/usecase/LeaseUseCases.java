@@ -37,6 +37,9 @@ record LeaseUseCases(
     LeaderCalls<LeaseAuthority> leader,
     Caller caller)
     implements LeaseService {
+  /** The memory of one lease in a list: its boxed ID, its message and its encoding. */
+  private static final long LISTED_LEASE_BYTES = 80;
+
 
   @Override
   public LeaseService as(Caller other) {
@@ -138,6 +141,7 @@ record LeaseUseCases(
         (store, meter) -> {
           auth().checkUser(caller);
           meter.examined(lessor.leaseCount());
+          meter.add(LISTED_LEASE_BYTES * lessor.leaseCount());
           return new Response<>(member.header(store.currentRevision()), lessor.leases());
         });
   }

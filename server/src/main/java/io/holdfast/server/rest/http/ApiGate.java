@@ -23,6 +23,7 @@ public final class ApiGate {
   private final Supplier<Optional<ServedMember>> member;
   private final int requestBytesMax;
   private final AtomicLong pageBytes = new AtomicLong();
+  private final TurnQueue turns = new TurnQueue();
   private final StreamLimit streams = new StreamLimit(STREAMS_MAX);
 
   /**
@@ -65,6 +66,7 @@ public final class ApiGate {
             running.orElseGet(() -> new ServedMember(null, null, MemoryBudget.unlimited(), false)),
             pageBytes,
             streams,
+            turns,
             requestBytesMax);
     try {
       checkHost(request);

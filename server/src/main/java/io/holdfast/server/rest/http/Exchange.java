@@ -1,5 +1,6 @@
 package io.holdfast.server.rest.http;
 
+import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -19,13 +20,17 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.grpc.CallerAddress;
 import io.holdfast.server.grpc.ClientApi;
 import io.holdfast.server.grpc.RequestSignIn;
+import io.holdfast.server.grpc.Rpc;
 import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.grpc.listener.CertifiedName;
 import io.holdfast.server.grpc.listener.HttpExchanges;
 import io.holdfast.server.grpc.memory.GatewayCall;
+import io.holdfast.server.grpc.memory.MessageMemory;
 import io.holdfast.server.member.replica.ClientWork;
 import io.holdfast.server.memory.Reservation;
 import io.holdfast.server.memory.ResponseMemory;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.rest.stream.PacedWriter;
 import io.holdfast.server.rest.stream.RequestMemory;
 import io.quarkus.security.credential.TokenCredential;
@@ -73,6 +78,9 @@ public final class Exchange {
 
   private static final int ATTEMPTS_MAX = 10;
 
+  private static final RangeQuery ANY_KEY =
+      RangeQuery.builder(KeyRange.single(new byte[1])).countOnly(true).build();
+
   /**
    * How many copies of a configuration file's text are in memory at once while a request parses or
    * exports it. Memory reservations multiply the file's size by this.
@@ -83,12 +91,22 @@ public final class Exchange {
   private final Context context = Vertx.currentContext();
   private final ServedMember member;
   private final StreamLimit streams;
+  private final TurnQueue turns;
   private final RequestMemory memory;
   private final PageMemory page;
   private final PacedWriter writer;
   private final RequestBody body;
   private final String accept;
   private final String requestType;
+
+  /** Completes when the response body is built, or the client has gone. */
+  private final CompletableFuture<Void> built = new CompletableFuture<>();
+
+  private CompletionStage<Void> turn;
+
+  /** Whether a call may have changed something. Many POST requests, such as plans, only read. */
+  private boolean written;
+
   private Address address;
   private SecurityIdentity identity;
   private Reservation working;
@@ -99,11 +117,13 @@ public final class Exchange {
       ServedMember member,
       AtomicLong pageBytesOfAll,
       StreamLimit streams,
+      TurnQueue turns,
       int bodyBytesMax) {
     HttpServerRequest request = routing.request();
     this.routing = routing;
     this.member = member;
     this.streams = streams;
+    this.turns = turns;
     memory = new RequestMemory(member.memory(), request, context);
     page = new PageMemory(memory, pageBytesOfAll);
     writer = new PacedWriter(response(), context, memory);
@@ -120,6 +140,7 @@ public final class Exchange {
         () -> {
           memory.close();
           page.collected();
+          built.complete(null);
         });
   }
 
@@ -216,6 +237,39 @@ public final class Exchange {
     }
   }
 
+  /** Runs an action once the response body is built or the client has gone. */
+  public void onBuilt(Runnable action) {
+    built.minimalCompletionStage().thenRun(action);
+  }
+
+  /**
+   * Waits until this request may read a whole application; see {@link TurnQueue}. Its turn lasts
+   * until the response body is built. Without a leader, a request fails instead of queuing behind
+   * others that would each wait for one.
+   */
+  public CompletionStage<Void> takeTurn() {
+    if (turn == null) {
+      CompletableFuture<Void> queued = turns.take(caller().describe(), built);
+      if (queued.isDone()) {
+        turn = queued;
+      } else {
+        CompletionStage<?> led = useCases().keyValues().as(Caller.CLUSTER).range(ANY_KEY, true);
+        // A new task, because the turn begins while another request is being finished.
+        turn =
+            here(led)
+                .thenCompose(confirmed -> queued)
+                .thenRunAsync(() -> {}, task -> context.runOnContext(next -> task.run()));
+      }
+    }
+    return here(turn);
+  }
+
+  private Caller caller() {
+    return identity == null || identity.isAnonymous()
+        ? Caller.ANONYMOUS
+        : new Caller.SignedIn(identity.getPrincipal().getName(), 0);
+  }
+
   /** Counts the request toward the limit of open streams; throws a 429 at the limit. */
   public void countAsStream() {
     onEnd(streams.take());
@@ -265,10 +319,7 @@ public final class Exchange {
     if (working == null) {
       working = memory.open();
     }
-    Caller caller =
-        identity == null || identity.isAnonymous()
-            ? Caller.ANONYMOUS
-            : new Caller.SignedIn(identity.getPrincipal().getName(), 0);
+    page.checkRetained();
     Optional<ResponseMemory> held = Optional.of(new ResponseMemory(working, ResponseMemory.WHOLE));
     Supplier<T> metered =
         () -> {
@@ -276,7 +327,8 @@ public final class Exchange {
           return work.get();
         };
     ClientWork workers = useCases().extensions().get(ClientWork.class);
-    return here(workers.compute(caller, held, inputBytes, metered));
+    // Taking turns already limits how many inputs wait for a worker.
+    return here(workers.compute(caller(), held, turn == null ? inputBytes : 0, metered));
   }
 
   /**
@@ -288,15 +340,34 @@ public final class Exchange {
   }
 
   /**
-   * Calls a gRPC service as the caller. The response's memory stays reserved until the callbacks of
-   * the returned stage have run. A large range response is cut short, with {@code more} set.
+   * Calls a gRPC service as the caller. The response's memory stays reserved until the body of this
+   * request's response is built. A large range response is cut short, with {@code more} set.
    */
-  public <Q, R> CompletionStage<R> call(MethodDescriptor<Q, R> method, Q message) {
+  public <Q, R extends Message> CompletionStage<R> call(MethodDescriptor<Q, R> method, Q message) {
+    if (!written) {
+      page.checkRetained();
+    }
+    return callForStep(method, message)
+        .thenApply(
+            response -> {
+              if (!built.isDone()) {
+                page.retain(MessageMemory.of(response));
+              }
+              return response;
+            });
+  }
+
+  /**
+   * Like {@link #call}, for one of many reads. The response's memory stays reserved only until the
+   * callbacks of the returned stage have run, so report what is kept of it to {@link #page}.
+   */
+  public <Q, R> CompletionStage<R> callForStep(MethodDescriptor<Q, R> method, Q message) {
     return call(method, message, Metadata::new);
   }
 
   private <Q, R> CompletionStage<R> call(
       MethodDescriptor<Q, R> method, Q message, Supplier<Metadata> headers) {
+    written |= isWrite() && Rpc.mayWrite(method);
     CompletableFuture<R> result = new CompletableFuture<>();
     attempt(method, message, headers, result, ATTEMPTS_MAX);
     return result;
@@ -413,7 +484,7 @@ public final class Exchange {
    */
   public Problem problem(Throwable failure) {
     Throwable cause = Causes.unwrap(failure);
-    boolean write = !isHead() && !routing.request().method().name().equals(HttpMethod.GET);
+    boolean write = isWrite();
     if (cause instanceof Problem problem) {
       return problem;
     } else if (cause instanceof StoreException refusal) {
@@ -442,6 +513,10 @@ public final class Exchange {
     return body;
   }
 
+  private boolean isWrite() {
+    return !isHead() && !routing.request().method().name().equals(HttpMethod.GET);
+  }
+
   boolean isHead() {
     return routing.request().method().name().equals(HttpMethod.HEAD);
   }
@@ -458,11 +533,29 @@ public final class Exchange {
   }
 
   /**
+   * Reserves memory for a response body until its last byte is sent, and releases the memory that
+   * was needed to build it.
+   *
+   * @param succeeded whether the response reports a success
+   * @return empty if the body fits; otherwise the problem to send instead of it
+   */
+  Optional<Problem> reserve(Payload payload, boolean succeeded) {
+    long workBytes = working == null ? 0 : working.bytes();
+    Optional<EtcdError> refusal =
+        page.reserveBody(payload.heldBytes(), workBytes, succeeded && written);
+    if (working != null) {
+      working.resize(0);
+    }
+    return refusal.map(error -> Problem.of(error, written));
+  }
+
+  /**
    * Discards any unread request body and sets the length headers, just before the response is
    * written.
    */
   void prepare(Optional<Payload> payload) {
     page.collected();
+    built.complete(null);
     if (isEnded()) {
       return;
     }

@@ -15,6 +15,7 @@ import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerResponseContext;
 import jakarta.ws.rs.container.ResourceInfo;
 import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
 import java.io.ByteArrayInputStream;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
@@ -93,18 +94,25 @@ public class Filters {
   }
 
   /**
-   * Converts the response entity to JSON. This is not left to a {@code MessageBodyWriter}, because
-   * a HEAD response needs the content length too.
+   * Converts the response entity to JSON, and reserves its memory or refuses it. This is not left
+   * to a {@code MessageBodyWriter}, because a HEAD response needs the content length too.
    */
   @ServerResponseFilter
   public void prepareResponse(ContainerResponseContext response, RoutingContext routing) {
     Optional<Payload> payload =
         Optional.ofNullable(response.getEntity())
             .map(entity -> entity instanceof Payload given ? given : Payload.json(entity));
+    Exchange exchange = Exchange.of(routing);
+    boolean succeeded = response.getStatusInfo().getFamily() == Response.Status.Family.SUCCESSFUL;
+    Optional<Problem> refusal = payload.flatMap(body -> exchange.reserve(body, succeeded));
+    if (refusal.isPresent()) {
+      response.setStatus(refusal.get().status());
+      payload = Optional.of(refusal.get().payloadFor(exchange));
+    }
     payload.ifPresent(
         body ->
             response.setEntity(body, new Annotation[0], MediaType.APPLICATION_OCTET_STREAM_TYPE));
-    Exchange.of(routing).prepare(payload);
+    exchange.prepare(payload);
   }
 
   /** Makes the current request injectable into its resource. */

@@ -23,6 +23,7 @@ import io.holdfast.formats.text.SavedText;
 import io.holdfast.server.rest.stream.JsonPieces;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.stream.Collectors;
 
 /** Maps the records of the REST API to and from JSON. Jackson is loaded on first use. */
@@ -44,18 +45,26 @@ public final class JsonBodies {
                       .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
           .addModule(
               new SimpleModule()
-                  .addSerializer(ByteString.class, new ByReference())
-                  .addSerializer(JsonPieces.Utf8Value.class, new ByReference()))
+                  .addSerializer(ByteString.class, new Base64Bytes())
+                  .addSerializer(JsonPieces.Utf8Value.class, new Utf8Bytes()))
           .build();
 
   private JsonBodies() {}
 
-  /**
-   * Converts a record to a JSON tree, which refers to keys and values without copying them. {@link
-   * JsonPieces} writes it.
-   */
-  public static ObjectNode tree(Object body) {
+  /** Converts a small record to a JSON tree. */
+  static ObjectNode tree(Object body) {
     return MAPPER.valueToTree(body);
+  }
+
+  /** Converts a record to JSON text, which refers to large keys and values without copying them. */
+  public static JsonText text(Object body) {
+    JsonText text = new JsonText();
+    try {
+      MAPPER.writeValue(text, body);
+    } catch (IOException unfit) {
+      throw new UncheckedIOException(unfit);
+    }
+    return text;
   }
 
   /**
@@ -110,11 +119,20 @@ public final class JsonBodies {
         : "of another type";
   }
 
-  private static final class ByReference extends JsonSerializer<Object> {
+  private static final class Base64Bytes extends JsonSerializer<ByteString> {
     @Override
-    public void serialize(Object value, JsonGenerator generator, SerializerProvider provider)
+    public void serialize(ByteString value, JsonGenerator generator, SerializerProvider provider)
         throws IOException {
-      generator.writeEmbeddedObject(value);
+      JsonText.writeValue(generator, value, JsonPieces::ofBytes);
+    }
+  }
+
+  private static final class Utf8Bytes extends JsonSerializer<JsonPieces.Utf8Value> {
+    @Override
+    public void serialize(
+        JsonPieces.Utf8Value value, JsonGenerator generator, SerializerProvider provider)
+        throws IOException {
+      JsonText.writeValue(generator, value.bytes(), JsonPieces::ofUtf8);
     }
   }
 }

@@ -4,12 +4,13 @@ import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.memory.Reservation;
 import io.holdfast.server.rest.stream.RequestMemory;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Accounts for the data that one request has collected for its response over several reads. Such
- * requests hold memory while they wait for more and could block each other, so together they may
- * hold only a third of the memory budget.
+ * Accounts for one request's response: for the data that it collects over several reads, and then
+ * for its body. Requests that collect hold memory while they wait for more and could block each
+ * other, so together they may hold only a third of the memory budget.
  */
 public final class PageMemory {
   /**
@@ -20,6 +21,10 @@ public final class PageMemory {
   private final RequestMemory request;
   private final AtomicLong heldByAll;
   private Reservation reservation;
+  private long pageBytes;
+  private long retainedBytes;
+
+  /** This request's part of {@code heldByAll}. */
   private long bytes;
 
   PageMemory(RequestMemory request, AtomicLong heldByAll) {
@@ -34,8 +39,8 @@ public final class PageMemory {
    *
    * @return whether the page has to end: it is full, or memory is short
    */
-  public boolean isFull(long pageBytes) {
-    return !hold(pageBytes) || pageBytes >= PAGE_BYTES_MAX;
+  public boolean isFull(long totalBytes) {
+    return !hold(totalBytes) || totalBytes >= PAGE_BYTES_MAX;
   }
 
   /**
@@ -45,8 +50,7 @@ public final class PageMemory {
    */
   public void require(long totalBytes) {
     if (!hold(totalBytes)) {
-      request.budget().countRefusal();
-      throw Problem.of(EtcdError.TOO_MANY_REQUESTS, false);
+      throw refusal();
     }
   }
 
@@ -55,17 +59,70 @@ public final class PageMemory {
     hold(totalBytes);
   }
 
-  private boolean hold(long totalBytes) {
+  /**
+   * Adds data that the request keeps only until its response body is built. As with {@link
+   * #isFull}, the data must already be accounted for.
+   */
+  public void retain(long moreBytes) {
+    retainedBytes += moreBytes;
+    hold(pageBytes);
+  }
+
+  /**
+   * Checks that the request may keep what it has retained while it waits for more memory.
+   *
+   * @throws Problem 429 if it and other requests hold too much together
+   */
+  public void checkRetained() {
+    if (retainedBytes > MemoryBudget.SMALL_BYTES && heldByAll.get() > bytes && !hold(pageBytes)) {
+      throw refusal();
+    }
+  }
+
+  private Problem refusal() {
+    request.budget().countRefusal();
+    return Problem.of(EtcdError.TOO_MANY_REQUESTS, false);
+  }
+
+  private boolean hold(long totalPageBytes) {
     if (request.isClosed()) {
       return false;
     }
+    pageBytes = totalPageBytes;
+    long total = pageBytes + retainedBytes;
+    reservation().resize(total);
+    long all = heldByAll.addAndGet(total - bytes);
+    bytes = total;
+    return total <= MemoryBudget.SMALL_BYTES || all <= request.budget().limitBytes() / 3;
+  }
+
+  private Reservation reservation() {
     if (reservation == null) {
       reservation = request.open();
     }
-    reservation.resize(totalBytes);
-    long all = heldByAll.addAndGet(totalBytes - bytes);
-    bytes = totalBytes;
-    return totalBytes <= MemoryBudget.SMALL_BYTES || all <= request.budget().limitBytes() / 3;
+    return reservation;
+  }
+
+  /**
+   * Reserves the response body in place of the retained data, until the request ends. The body
+   * shares its keys and values with the page.
+   *
+   * @param paidBytes what the request is about to release elsewhere
+   * @param executed whether the request may have changed something, so that it is refused only as a
+   *     last resort
+   * @return empty if the body fits; otherwise the error to send instead of it
+   */
+  Optional<EtcdError> reserveBody(long bodyBytes, long paidBytes, boolean executed) {
+    MemoryBudget budget = request.budget();
+    long missing = bodyBytes - paidBytes - reservation().bytes();
+    boolean fits =
+        bodyBytes <= MemoryBudget.SMALL_BYTES
+            || missing <= 0
+            || budget.admitsResponse(missing)
+            || (executed && !budget.isOverdrawn());
+    retainedBytes = 0;
+    reservation.resize(fits ? Math.max(pageBytes, bodyBytes) : pageBytes);
+    return fits ? Optional.empty() : Optional.of(budget.refuseResponse(bodyBytes, executed));
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.holdfast.server.rest.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.holdfast.server.rest.stream.JsonPieces;
 import io.holdfast.server.rest.stream.PacedWriter;
@@ -15,28 +14,32 @@ import java.util.function.Supplier;
  *
  * @param type the content type, which is sent unchanged
  * @param length in bytes; empty for a stream
+ * @param heldBytes the memory that it takes until its last byte is sent
  * @param writer starts writing, and ends the response when it is done
  */
-public record Payload(String type, OptionalLong length, Consumer<Exchange> writer) {
+public record Payload(String type, OptionalLong length, long heldBytes, Consumer<Exchange> writer) {
   /** Returns a payload with a record as JSON. */
   public static Payload json(Object body) {
-    JsonNode tree = JsonBodies.tree(body);
-    return of(ContentTypes.JSON, () -> PacedWriter.chunks(JsonPieces.ofValue(tree)));
+    JsonText text = JsonBodies.text(body);
+    return of(ContentTypes.JSON, text.heldBytes(), () -> PacedWriter.chunks(text.pieces()));
   }
 
   public static Payload text(String type, String text) {
-    return of(type, () -> PacedWriter.chunks(JsonPieces.ofText(text)));
+    return of(
+        type,
+        (long) Character.BYTES * text.length(),
+        () -> PacedWriter.chunks(JsonPieces.ofText(text)));
   }
 
   public static Payload bytes(String type, ByteString bytes) {
-    return of(type, () -> PacedWriter.chunks(bytes));
+    return of(type, bytes.size(), () -> PacedWriter.chunks(bytes));
   }
 
   /**
    * Returns a payload of known length. A body of several chunks is encoded twice, first to compute
    * that length.
    */
-  private static Payload of(String type, Supplier<Iterator<Buffer>> body) {
+  private static Payload of(String type, long heldBytes, Supplier<Iterator<Buffer>> body) {
     Iterator<Buffer> chunks = body.get();
     Buffer first = chunks.next();
     long length = first.length();
@@ -46,6 +49,7 @@ public record Payload(String type, OptionalLong length, Consumer<Exchange> write
     return new Payload(
         type,
         OptionalLong.of(length),
+        heldBytes,
         length == first.length()
             ? exchange -> exchange.response().end(first)
             : exchange -> exchange.write(body.get(), true));

@@ -1,8 +1,6 @@
 package io.holdfast.server.rest.stream;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.POJONode;
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -29,7 +27,7 @@ public final class JsonPieces {
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
 
-  /** Valid UTF-8 that {@link #ofValue} writes as a string, without a copy of all of it. */
+  /** Valid UTF-8 that is written as a string, without a copy of all of it. */
   public record Utf8Value(ByteString bytes) {}
 
   private JsonPieces() {}
@@ -94,28 +92,13 @@ public final class JsonPieces {
     }
   }
 
-  /** A tree, which may hold a {@link Utf8Value}, or a {@link ByteString} to write in base64. */
-  public static Iterator<String> ofValue(JsonNode value) {
-    if (value.isObject()) {
-      return joined(
-          "{",
-          value.properties(),
-          member ->
-              between("\"" + escaped(member.getKey()) + "\":", ofValue(member.getValue()), ""),
-          "}");
-    } else if (value.isArray()) {
-      return joined("[", value, JsonPieces::ofValue, "]");
-    } else if (value.isTextual()) {
-      return between("\"", Iterators.transform(ofText(value.asText()), JsonPieces::escaped), "\"");
-    } else if (value instanceof POJONode held) {
-      return held.getPojo() instanceof Utf8Value text
-          ? string(text.bytes)
-          : element(held.getPojo());
-    }
-    return one(value.asText());
+  /** Bytes as a string in base64. */
+  public static Iterator<String> ofBytes(ByteString bytes) {
+    return element(bytes);
   }
 
-  private static Iterator<String> string(ByteString utf8) {
+  /** Valid UTF-8 as a string. */
+  public static Iterator<String> ofUtf8(ByteString utf8) {
     return between(
         "\"",
         slices(

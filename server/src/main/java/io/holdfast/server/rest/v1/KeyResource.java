@@ -103,7 +103,6 @@ public class KeyResource {
     String type =
         ContentTypes.ofValue(pair.getValue(), Operations.companionOf(pair, pair(found, 1)));
     exchange.checkAcceptable(type);
-    exchange.memory().open().add(pair.getValue().size());
     return Response.ok(Payload.bytes(type, pair.getValue())).build();
   }
 

@@ -77,7 +77,7 @@ final class PagedRange {
    */
   CompletionStage<Boolean> read(int stepKeys, Predicate<KeyValue> reader) {
     return exchange
-        .call(KVGrpc.getRangeMethod(), request.setLimit(stepKeys).build())
+        .callForStep(KVGrpc.getRangeMethod(), request.setLimit(stepKeys).build())
         .thenCompose(
             part -> {
               // The response shows that this member has applied the revision being read. Further

@@ -16,15 +16,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Reads all keys of some prefixes at one revision, with their content types, up to a limit. */
+/**
+ * Reads all keys of some prefixes at one revision, with their content types, up to a limit. It
+ * waits for the request's turn, and keeps the keys until the response body is built.
+ */
 public final class PrefixReader {
   private static final int MEBIBYTES_MAX = 8;
   private static final int KEYS_MAX = 10_000;
 
+  /** The memory of the objects that hold one key, without its name and value. */
+  private static final int KEY_BYTES = 160;
+
   private final Exchange exchange;
   private final Function<String, Problem> tooLarge;
   private final Deque<String> prefixes;
-  private final SortedMap<Octets, StoredValue> values = new TreeMap<>();
+  private SortedMap<Octets, StoredValue> values = new TreeMap<>();
   private long revision;
 
   /**
@@ -67,6 +73,7 @@ public final class PrefixReader {
     this.tooLarge = tooLarge;
     this.prefixes = new ArrayDeque<>(prefixes);
     this.revision = revision;
+    exchange.onBuilt(() -> values = new TreeMap<>());
   }
 
   /** Returns the revision that was read. */
@@ -91,8 +98,9 @@ public final class PrefixReader {
     }
     PagedRange range = new PagedRange(exchange, prefixes.element(), revision, true);
     range.setSerializable(hasRevision);
-    return range
-        .read(PagedRange.STEP_KEYS, this::take)
+    return exchange
+        .takeTurn()
+        .thenCompose(turn -> range.read(PagedRange.STEP_KEYS, this::take))
         .thenCompose(
             more -> {
               revision = range.revision();
@@ -117,7 +125,8 @@ public final class PrefixReader {
     if (values.size() > KEYS_MAX || Math.max(bytes, typeBytes) > MEBIBYTES_MAX << 20) {
       throw tooLarge.apply(KEYS_MAX + " keys and " + MEBIBYTES_MAX + " MiB");
     }
-    exchange.page().require(bytes());
+    exchange.page().retain(KEY_BYTES + (long) pair.getSerializedSize());
+    exchange.page().checkRetained();
     return true;
   }
 

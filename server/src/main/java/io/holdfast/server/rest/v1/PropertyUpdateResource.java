@@ -106,15 +106,17 @@ public class PropertyUpdateResource {
   }
 
   private CompletionStage<PropertiesResponse> read(String root, String name, String profiles) {
-    return exchange.call(
-        SchemasGrpc.getPropertiesMethod(),
+    PropertiesRequest request =
         PropertiesRequest.newBuilder()
             .setPrefix(root)
             .setApplication(name)
             .addAllProfiles(CommaList.of(nullToEmpty(profiles)))
             .setReveal(true)
             .setMaskEncrypted(true)
-            .build());
+            .build();
+    return exchange
+        .takeTurn()
+        .thenCompose(turn -> exchange.call(SchemasGrpc.getPropertiesMethod(), request));
   }
 
   private static List<String> names(List<String> given) {

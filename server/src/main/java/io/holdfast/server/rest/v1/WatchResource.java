@@ -168,7 +168,8 @@ public class WatchResource {
           .with("compactRevision", message.getCompactRevision());
     } else if (message.getCreated()) {
       stream.complete(
-          new Payload(ContentTypes.EVENT_STREAM, OptionalLong.empty(), ready -> begin(revision)));
+          new Payload(
+              ContentTypes.EVENT_STREAM, OptionalLong.empty(), 0, ready -> begin(revision)));
     } else if (message.getEventsCount() > 0) {
       write(events(message), false);
     } else {
@@ -258,6 +259,6 @@ public class WatchResource {
                 : null);
     String head =
         (endsRevision ? "id: " + revision + "\n" : "") + "event: " + (put ? "put" : "delete");
-    return JsonPieces.between(head + "\ndata: ", JsonPieces.ofValue(JsonBodies.tree(data)), "\n\n");
+    return JsonPieces.between(head + "\ndata: ", JsonBodies.text(data).pieces(), "\n\n");
   }
 }

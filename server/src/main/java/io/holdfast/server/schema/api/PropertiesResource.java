@@ -170,7 +170,8 @@ public class PropertiesResource {
             .setDialect(Objects.requireNonNullElse(dialect, ""))
             .build();
     return exchange
-        .call(SchemasGrpc.getPropertiesMethod(), request)
+        .takeTurn()
+        .thenCompose(turn -> exchange.call(SchemasGrpc.getPropertiesMethod(), request))
         .thenCompose(
             found ->
                 file.isEmpty()

@@ -41,7 +41,10 @@ final class SpringExpansion {
     PLAN
   }
 
-  /** The maximum nesting of references. Spring has no limit, so deeper ones are left unchecked. */
+  /**
+   * The maximum nesting of references. Spring has no limit, so deeper ones are left unchecked. In
+   * {@link Mode#PLAN} they count as circular, so that no value is shown half expanded.
+   */
   private static final int DEPTH_MAX = 64;
 
   private static final Pattern RANGE =
@@ -116,6 +119,9 @@ final class SpringExpansion {
   }
 
   private Result resolve(Placeholder placeholder, int depth) {
+    if (depth > DEPTH_MAX && mode == Mode.PLAN) {
+      return new Expansion.Circular();
+    }
     if (depth > DEPTH_MAX || (mode != Mode.PLAN && chars > Expansion.CHARS_MAX)) {
       return new Expansion.Unknown();
     }

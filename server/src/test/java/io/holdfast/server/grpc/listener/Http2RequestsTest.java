@@ -135,6 +135,7 @@ class Http2RequestsTest {
       }
       case "/broken" ->
           response.setChunked(true).write("half").onSuccess(done -> request.connection().close());
+      case "/file" -> response.end("x".repeat(MIB));
       case "/wait" -> waiting.add(request.pause());
       default -> response.setStatusCode(404).putHeader("Content-Length", "4").end("none");
     }
@@ -280,6 +281,30 @@ class Http2RequestsTest {
   }
 
   @Test
+  void aResponseInOnePieceIsRefusedWhenMemoryIsShort() throws Exception {
+    try (Reservation others = budget.open()) {
+      others.add(budget.limitBytes() - 4 * MIB - MIB / 2);
+      assertEquals("429 etcdserver: too many requests\n", statusAndBody("/file"));
+    }
+    assertEquals("200 " + "x".repeat(MIB), statusAndBody("/file"));
+  }
+
+  @Test
+  void aClientMayPingAsOftenAsItLikes() throws Exception {
+    try (RawHttp2 wire = connect()) {
+      wire.open(1, "/wait", TEXT);
+      data(wire, 1, "", true);
+      HttpServerRequest request = waiting.take();
+      for (int ping = 0; ping < 10; ping++) {
+        wire.ping();
+        wire.next(RawHttp2.PING);
+      }
+      request.response().end("still open");
+      assertEquals("still open", new String(wire.answer(1).data(), UTF_8));
+    }
+  }
+
+  @Test
   void aResponseFlowsAsTheClientReadsUntilItCancels() throws Exception {
     HttpClientRequest request = result(request(HttpMethod.GET, "/endless"));
     AtomicLong readBytes = new AtomicLong();
@@ -376,13 +401,13 @@ class Http2RequestsTest {
   @Test
   void aPortWithoutAnHttpServerSaysWhy() throws Exception {
     listen(options -> options);
-    assertEquals("501 this port serves gRPC only\n", statusAndBody());
+    assertEquals("501 this port serves gRPC only\n", statusAndBody("/"));
     listen(options -> options.withHttpServer(HTTP + "-stopped"));
-    assertEquals("503 the member is starting or stopping\n", statusAndBody());
+    assertEquals("503 the member is starting or stopping\n", statusAndBody("/"));
   }
 
-  private String statusAndBody() throws Exception {
-    HttpClientRequest request = result(request(HttpMethod.GET, "/"));
+  private String statusAndBody(String path) throws Exception {
+    HttpClientRequest request = result(request(HttpMethod.GET, path));
     Future<String> text =
         request.response().compose(got -> got.body().map(body -> got.statusCode() + " " + body));
     request.end();

@@ -78,18 +78,23 @@ class JsonPiecesTest {
                 "list",
                 new JsonArray(
                     List.of(1, -2L, 0.5, true, Map.of("x", List.of()), new JsonObject())));
-    assertEquals(
-        object.encode(), join(JsonPieces.ofValue(new ObjectMapper().readTree(object.encode()))));
+    assertEquals(object.encode(), chunked(new ObjectMapper().readTree(object.encode())));
     ByteString utf8 = ByteString.copyFromUtf8(text.toString());
     assertEquals(
         new JsonArray()
             .add(text.toString())
             .add(Base64.getEncoder().encodeToString(utf8.toByteArray()))
             .encode(),
-        join(
-            JsonPieces.ofValue(
-                JsonBodies.tree(Map.of("both", List.of(new JsonPieces.Utf8Value(utf8), utf8)))
-                    .get("both"))));
+        chunked(List.of(new JsonPieces.Utf8Value(utf8), utf8)));
+    ByteString tiny = ByteString.copyFromUtf8("\"");
+    assertEquals("[\"\\\"\",\"Ig==\"]", chunked(List.of(new JsonPieces.Utf8Value(tiny), tiny)));
+  }
+
+  /** Decodes each chunk by itself, which shows one that ends inside a character. */
+  private static String chunked(Object body) {
+    StringBuilder json = new StringBuilder();
+    PacedWriter.chunks(JsonBodies.text(body).pieces()).forEachRemaining(json::append);
+    return json.toString();
   }
 
   private static ByteString bytes(Random random) {

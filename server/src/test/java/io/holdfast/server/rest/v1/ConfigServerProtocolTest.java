@@ -331,6 +331,19 @@ class ConfigServerProtocolTest {
   }
 
   @Test
+  void aFileIsNeverHalfExpanded() throws Exception {
+    put("chain/start", "${level1}");
+    for (int level = 1; level < 64; level++) {
+      put("chain/level" + level, "${level" + (level + 1) + "}");
+    }
+    put("chain/level64", "end");
+    assertFalse(Probe.text(http.get(BASE + "chain-prod.properties")).contains("${"));
+
+    put("chain/first", "${start}");
+    assertTrue(refused(422, "circular-reference", "chain-prod.properties").contains("64"));
+  }
+
+  @Test
   void theUserOfAnInstanceReadsOnlyItsOwnLayers() throws Exception {
     put("shop,prod/size", "5");
     put("shop,default/", "");

@@ -1,0 +1,88 @@
+package io.holdfast.server.rest.http;
+
+import io.holdfast.server.error.EtcdError;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Limits how many requests read a whole application at once. The others wait before they hold any
+ * data, so a crowd is served one after the other instead of refused. Users are served in
+ * round-robin order, and one user cannot take all turns. Thread-safe.
+ */
+final class TurnQueue {
+  static final int RUNNING_MAX = 12;
+  static final int USER_RUNNING_MAX = 4;
+
+  private final Map<String, Set<CompletableFuture<Void>>> waiting = new LinkedHashMap<>();
+  private final Map<String, Integer> runningByUser = new HashMap<>();
+  private int running;
+
+  /**
+   * Queues a request. The limit on connections and HTTP/2 streams bounds the queue.
+   *
+   * @param end completes when the request needs its turn no longer, even if it has not begun
+   * @return completes when the turn begins, on any thread; fails if the request has ended before
+   */
+  CompletableFuture<Void> take(String user, CompletionStage<Void> end) {
+    CompletableFuture<Void> turn = new CompletableFuture<>();
+    synchronized (this) {
+      waiting.computeIfAbsent(user, first -> new LinkedHashSet<>()).add(turn);
+    }
+    end.thenRun(() -> leave(user, turn));
+    beginNext();
+    return turn;
+  }
+
+  private void leave(String user, CompletableFuture<Void> turn) {
+    if (remove(user, turn)) {
+      turn.completeExceptionally(EtcdError.REQUEST_CANCELED.asException());
+    } else {
+      beginNext();
+    }
+  }
+
+  /** Returns whether the request was still waiting. */
+  private synchronized boolean remove(String user, CompletableFuture<Void> turn) {
+    Set<CompletableFuture<Void>> queue = waiting.get(user);
+    if (queue != null && queue.remove(turn)) {
+      waiting.remove(user, Set.of());
+      return true;
+    }
+    running--;
+    runningByUser.computeIfPresent(user, (same, count) -> count > 1 ? count - 1 : null);
+    return false;
+  }
+
+  private void beginNext() {
+    next().ifPresent(turn -> turn.complete(null));
+  }
+
+  private synchronized Optional<CompletableFuture<Void>> next() {
+    if (running == RUNNING_MAX) {
+      return Optional.empty();
+    }
+    return waiting.keySet().stream()
+        .filter(user -> runningByUser.getOrDefault(user, 0) < USER_RUNNING_MAX)
+        .findFirst()
+        .map(this::begin);
+  }
+
+  /** Takes a user's oldest request from the queue, and moves the user to its end. */
+  private CompletableFuture<Void> begin(String user) {
+    Set<CompletableFuture<Void>> queue = waiting.remove(user);
+    CompletableFuture<Void> turn = queue.iterator().next();
+    queue.remove(turn);
+    if (!queue.isEmpty()) {
+      waiting.put(user, queue);
+    }
+    running++;
+    runningByUser.merge(user, 1, Integer::sum);
+    return turn;
+  }
+}
