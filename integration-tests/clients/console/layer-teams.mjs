@@ -1,6 +1,6 @@
 // One team begins to use the shared layer of another, which sees none of its names.
 import assert from 'node:assert/strict';
-import {addUser, become, button, confirm, dialog, lookAtBothSizes, main, open, page, play, put, see, send, signIn, turnUsersOn} from './visitor.mjs';
+import {addUser, become, button, confirm, dialog, lookAtBothSizes, main, open, page, play, put, see, send, signIn, tokenOf, turnUsersOn} from './visitor.mjs';
 
 const post = (path, message) => send('POST', `/api/v1/${path}`, JSON.stringify(message));
 const list = dialog.getByLabel('Shared layers, separated by commas');
@@ -41,7 +41,6 @@ await play({
   async 'under a rule, the list waits in the inbox until it is discarded'() {
     await send('PUT', '/api/v1/approval-rules?prefix=config/orders,prod/');
     await open('setup/config/orders');
-    await see('config/kafka,prod/ has none', main);
     await button('Change shared layers').click();
     await list.fill('');
     await see('broker-2', dialog.locator('.plan'));
@@ -58,6 +57,7 @@ await play({
     const prefixes = ['orders', 'kafka', 'application'].flatMap(name => [`config/${name},prod/`, `config/${name}/`]);
     await put('holdfast/instances/orders/a1', JSON.stringify({format: 1, id: 'a1', instance: 'pod-7', revision: 1, prefixes}));
     await post('rollouts', {name: 'brokers', target: 'config/kafka/', changes: [{key: 'config/kafka/servers', value: 'broker-3'}]});
+    await send('POST', '/api/v1/rollouts/brokers/approve', '{}', {Authorization: await tokenOf('ann')});
     await post('rollouts/brokers/start', {stages: '100%', reportTimeoutSeconds: 3600});
     await become('kim');
     await open('properties/config/kafka');

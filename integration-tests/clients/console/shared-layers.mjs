@@ -10,7 +10,6 @@ await play({
     await button('Change shared layers').click();
     await dialog.getByLabel('Shared layers, separated by commas').fill('extras, platform');
     await see('teal', dialog.locator('.plan'));
-    await see('config/extras,prod/ has none', dialog);
     await dialog.getByLabel('Message (optional)').fill('For the new colours');
     await lookAtBothSizes('shared-layers');
     await confirm('Save');

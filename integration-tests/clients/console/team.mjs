@@ -283,21 +283,21 @@ await play({
   },
 
   async 'a shared change is undone by someone who may write it, and others see where'() {
-    const revision = await put('config/application,prod/cache.host', 'elsewhere');
-    await put('config/application,prod/cache.port', '1');
-    await open('history-of/config/payments,prod');
+    const revision = await put('config/application,dev/cache.host', 'elsewhere');
+    await put('config/application,dev/cache.port', '1');
+    await open('history-of/config/payments,dev');
     const entry = main.getByRole('listitem').filter({hasText: `Revision ${revision}`});
     await see('Someone who may write it can undo this change', entry);
     assert.equal(await button(/^Undo/, entry).count(), 0);
     await look('team-shared-change');
     await become('root');
-    await open('history-of/config/payments,prod');
+    await open('history-of/config/payments,dev');
     await button(`Undo revision ${revision}`).click();
     await see('cache.host', plan());
     await look('team-shared-undo');
     await confirm('Undo');
-    assert.equal(await read('prod', 'cache'), '1');
-    await clear('config/application,prod');
+    assert.equal(await read('dev', 'cache'), '1');
+    await clear('config/application,dev');
   },
 
   async 'an unknown profile gets a warning, and a draft of all applications reaches the inbox'() {

@@ -33,7 +33,6 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Plans the creation of an application: finds which of its layers, roles, users and approval rules
@@ -316,10 +315,8 @@ final class Creation {
           who -> LayerUse.run(context, who, keys, false, false));
     }
     if (!keys.uses().isEmpty()) {
-      layers.warnOfProtection(
-          keys,
-          Stream.concat(layers.rules().stream(), request.rules().stream()).toList(),
-          !request.given().getSkipEncryption() || layers.isEncrypted(keys));
+      layers.warnOfEncryption(
+          keys, !request.given().getSkipEncryption() || layers.isEncrypted(keys));
     }
   }
 

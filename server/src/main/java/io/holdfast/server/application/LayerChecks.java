@@ -138,48 +138,10 @@ final class LayerChecks {
     return context.useCases().extensions().get(DraftService.class).rules(store, Caller.CLUSTER);
   }
 
-  /**
-   * Warns of shared layers that lack an approval rule or the encryption at rest that the
-   * application has.
-   *
-   * @param rules the stored approval rules, and any that the application is about to get
-   */
-  void warnOfProtection(
-      ApplicationKeys application, List<DraftService.Rule> rules, boolean encrypted) {
+  /** Warns of each shared layer that lacks the encryption at rest that the application has. */
+  void warnOfEncryption(ApplicationKeys application, boolean encrypted) {
     for (ApplicationKeys layer : application.named()) {
-      if (!mayRead(layer)) {
-        continue;
-      }
-      // Find the shared layer's folders that lack an approval rule although the application has
-      // one. A rule on the shared layer's base folder also covers its profiles.
-      List<String> open =
-          rules.stream()
-              .filter(rule -> rule.concerns(application))
-              .map(rule -> layer.layer(application.profileOf(rule.prefix()).orElse("")))
-              .filter(
-                  prefix ->
-                      rules.stream()
-                          .noneMatch(
-                              rule ->
-                                  prefix.equals(rule.prefix())
-                                      || layer.target().startsWith(rule.prefix())))
-              .distinct()
-              .toList();
-      open.forEach(
-          prefix ->
-              findings.add(
-                  Kind.OTHER,
-                  false,
-                  "the application "
-                      + application.application()
-                      + " has an approval rule, but "
-                      + prefix
-                      + " has none, so whoever may write that layer changes "
-                      + application.application()
-                      + " without approval",
-                  "Have root run holdfast approval require " + prefix + "."));
-      if (encrypted
-          && !Descriptions.encryptionOf(context.member(), layer).equals(Descriptions.ENCRYPTED)) {
+      if (encrypted && mayRead(layer) && !isEncrypted(layer)) {
         findings.add(
             Kind.OTHER,
             false,
@@ -211,7 +173,7 @@ final class LayerChecks {
   /** Adds all warnings about an application and its current list of shared layers. */
   void warn(ApplicationKeys application) {
     if (!application.uses().isEmpty()) {
-      warnOfProtection(application, rules(), isEncrypted(application));
+      warnOfEncryption(application, isEncrypted(application));
     }
     for (ApplicationKeys layer : application.named()) {
       LayerAccess access = new LayerAccess(context, application, layer);

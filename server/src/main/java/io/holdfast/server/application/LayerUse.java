@@ -96,13 +96,12 @@ final class LayerUse {
     if (!findings.hasRefusal()) {
       added.forEach(change::adding);
       after.named().forEach(layer -> grant(layer, added.contains(layer)));
-      List<DraftService.Rule> rules = checks.rules();
-      checks.warnOfProtection(after, rules, checks.isEncrypted(after));
+      checks.warnOfEncryption(after, checks.isEncrypted(after));
       if (after.uses().equals(before.uses())) {
         keepList(approve);
       } else {
         compare();
-        replaceList(rules.stream().anyMatch(rule -> rule.concerns(after)), approve);
+        replaceList(checks.rules().stream().anyMatch(rule -> rule.concerns(after)), approve);
       }
       warnOfOverrides();
       change.store(record);

@@ -94,12 +94,15 @@ class ApprovedEffectTest {
         .toList();
   }
 
+  /** Writes directly. In the shared layer it skips the approval, which most values there need. */
   private void write(String words) {
     for (KeyChange change : changes(words)) {
+      Connection writer =
+          change.key().toString().contains("/application") ? teams.inEmergency() : editor;
       change
           .value()
           .ifPresentOrElse(
-              value -> editor.put(change.key(), value.bytes()), () -> editor.delete(change.key()));
+              value -> writer.put(change.key(), value.bytes()), () -> writer.delete(change.key()));
     }
   }
 
@@ -237,7 +240,7 @@ class ApprovedEffectTest {
   void aLeaseIsPartOfTheEffect(String drafted, String leased) {
     bob.approve(name, propose(OVERRIDE + " application/host=50", drafted));
     try (Lease lease = editor.lease(Duration.ofHours(1), (reason, deadline) -> {})) {
-      editor.put(PutRequest.of(root + leased, "50").withLease(lease.id()));
+      teams.inEmergency().put(PutRequest.of(root + leased, "50").withLease(lease.id()));
       assertRefused(ENDED, () -> ann.start(name, Plan.AT_ONCE));
       String plan = bob.plan(name, Options.DEFAULT).toString();
       assertTrue(plan.contains("depends on a key with a lease"), plan);
@@ -247,6 +250,7 @@ class ApprovedEffectTest {
       assertFalse(status().draft().needsApproval());
       write("application/a.properties=limit=999999;host=999999");
       assertRefused(ENDED, () -> ann.start(name, Plan.AT_ONCE));
+      write(leased);
     }
   }
 
@@ -263,15 +267,16 @@ class ApprovedEffectTest {
     bob.approve(name, propose("application/limit=50 shop,prod/limit=100", "shop,prod/limit"));
     String shared = name + "-shared";
     create(shared, "application/", "application/limit=999999");
+    Rollouts onCall = Administration.of(teams.inEmergency()).rollouts();
     runInstance();
 
-    ann.start(shared, Teams.WAITING);
+    onCall.start(shared, Teams.WAITING);
     assertRefused("another rollout in progress alters", () -> ann.start(name, Teams.WAITING));
     assertRefused("another rollout in progress alters", () -> ann.start(name, Plan.AT_ONCE));
     ann.abort(shared, "");
     ann.start(name, Teams.WAITING);
-    assertRefused("would alter the effect of", () -> ann.start(shared, Teams.WAITING));
-    ann.start(shared, Plan.AT_ONCE);
+    assertRefused("would alter the effect of", () -> onCall.start(shared, Teams.WAITING));
+    onCall.start(shared, Plan.AT_ONCE);
     assertEquals(Rollout.State.ROLLED_BACK, status().state());
   }
 
@@ -370,7 +375,7 @@ class ApprovedEffectTest {
 
   @Test
   void aDraftIsPublishedWhileOthersKeepWritingItsLayers() {
-    bob.approve(name, propose(OVERRIDE, "shop,prod/limit"));
+    bob.approve(name, propose(OVERRIDE + " shop/count=0", "shop,prod/limit"));
     runInstance();
     AtomicBoolean writing = new AtomicBoolean(true);
     CompletableFuture<Void> writer =

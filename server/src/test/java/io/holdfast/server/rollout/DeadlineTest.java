@@ -354,34 +354,34 @@ class DeadlineTest {
   @Test
   void aSharedValueThatADeadlineExposesIsFixedUntilThen() throws Exception {
     String shared = "config/application/" + name;
-    root.put(shared, "50");
+    Connection onCall = teams.inEmergency();
+    onCall.put(shared, "50");
     root.put(prod + "url", "${" + name + "-host}");
     teams.protect(prod);
     publish(KeyChange.put(prod + name, "1"), KeyChange.put(prod + "url", "fixed"));
-    Connection editor = teams.as("ann");
 
-    assertRefused(UNSEEN, () -> editor.put(shared, "999999"));
-    assertRefused(UNSEEN, () -> editor.delete(shared));
-    assertRefused(UNSEEN, () -> editor.put(shared + "-host", "elsewhere"));
-    editor.put(shared, "50");
-    editor.put(shared + "-unrelated", "1");
+    assertRefused(UNSEEN, () -> onCall.put(shared, "999999"));
+    assertRefused(UNSEEN, () -> onCall.delete(shared));
+    assertRefused(UNSEEN, () -> onCall.put(shared + "-host", "elsewhere"));
+    onCall.put(shared, "50");
+    onCall.put(shared + "-unrelated", "1");
     afterAnHour("restored");
-    editor.put(shared, "60");
+    onCall.put(shared, "60");
   }
 
   @Test
   void anyOtherDeadlineMayBeCancelledOrComeFirst() {
     String shared = "config/application/" + name;
-    root.put(shared, "1");
+    teams.inEmergency().put(shared, "1");
     teams.protect(prod);
     publishOther("base-", KeyChange.put(base + name, "2"), true);
     publish(KeyChange.put(prod + name, "3"));
 
-    assertRefused(UNSEEN, () -> teams.as("ann").put(shared, "999999"));
+    assertRefused(UNSEEN, () -> teams.inEmergency().put(shared, "999999"));
     assertRefused(UNSEEN, () -> publishOther("b-", KeyChange.put(base + name, "999999"), false));
     ann.cancelDeadline(name);
     bob.cancelDeadline(name);
-    teams.as("ann").put(shared, "hidden by prod");
+    teams.inEmergency().put(shared, "hidden by prod");
   }
 
   @Test
@@ -403,7 +403,7 @@ class DeadlineTest {
   void writesThatOvertakeEachOtherBeforeADeadlineAllSucceed() {
     teams.protect(prod);
     publish(KeyChange.put(prod + "level", "DEBUG"));
-    Connection editor = teams.as("ann");
+    Connection editor = teams.inEmergency();
     String shared = "config/application/" + name + "-";
     IntStream.range(0, 20)
         .mapToObj(

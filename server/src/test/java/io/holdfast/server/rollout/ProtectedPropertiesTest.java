@@ -122,7 +122,7 @@ class ProtectedPropertiesTest {
       false | config/b,production/limit        | x
       false | config/b/application-dev.yaml    | limit: 1
       false | config/b/free.yaml               | {spring.profiles: "!prod", limit: 1}
-      false | config/application/mail.host     | x
+      true  | config/application/mail.host     | x
       false | config/d.v2/limit                | x
       false | acme/apps/c/mail.from            | x
       """)

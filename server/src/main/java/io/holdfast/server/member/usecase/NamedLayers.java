@@ -1,5 +1,6 @@
 package io.holdfast.server.member.usecase;
 
+import com.google.common.collect.Maps;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.text.WorkMeter;
@@ -15,6 +16,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -76,6 +78,11 @@ public record NamedLayers(StoreView store) {
    */
   public static KeyRange usersOf(ApplicationKeys layer) {
     return KeyRange.prefix(folder(USERS, layer));
+  }
+
+  /** Returns the range of the index keys that list whom a layer is shared with. */
+  public static KeyRange readersOf(ApplicationKeys layer) {
+    return KeyRange.prefix(folder(READERS, layer));
   }
 
   /** Returns the key range with the recorded changes to an application's list of shared layers. */
@@ -235,12 +242,9 @@ public record NamedLayers(StoreView store) {
     return found;
   }
 
-  /** Returns all applications that use a named shared layer, each with the layers that it uses. */
-  public List<ApplicationKeys> all() {
-    return recorded(any -> true).stream()
-        .map(one -> one.using(recordOf(one).uses()))
-        .filter(one -> !one.uses().isEmpty())
-        .toList();
+  /** Returns the record of each application that has one. */
+  public Map<ApplicationKeys, LayerRecord> all() {
+    return Maps.toMap(recorded(any -> true), this::recordOf);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.holdfast.server.rollout.approval;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.member.usecase.LayerRecord;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.PrefixIndex;
@@ -9,6 +10,7 @@ import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.rollout.ApprovalRule;
 import io.holdfast.server.rollout.RolloutKeys;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,6 +32,7 @@ public final class ApprovalRules {
   /** The shared layers that are read by an application under an approval rule. */
   private final PrefixIndex<ApplicationKeys> sharedLayers;
 
+  private final SharedProtection shared;
   private final List<ApplicationKeys> applications;
 
   /**
@@ -42,24 +45,26 @@ public final class ApprovalRules {
   /**
    * Builds the index.
    *
-   * @param users the applications that use named shared layers, each with the layers that it uses
+   * @param records the shared layers of each application that has any
    */
-  public ApprovalRules(List<ApprovalRule> all, List<ApplicationKeys> users, long revision) {
+  public ApprovalRules(
+      List<ApprovalRule> all, Map<ApplicationKeys, LayerRecord> records, long revision) {
+    List<ApplicationKeys> users =
+        records.entrySet().stream()
+            .map(one -> one.getKey().using(one.getValue().uses()))
+            .filter(one -> !one.uses().isEmpty())
+            .toList();
     users.forEach(user -> user.named().forEach(layer -> resolved.put(layer, layer)));
     users.forEach(user -> resolved.put(user, user));
+    List<ProtectedProperties> properties =
+        all.stream().flatMap(rule -> ProtectedProperties.of(rule).stream()).toList();
     this.all = all;
     this.revision = revision;
     this.byKey = new PrefixIndex<>(all, rule -> ApplicationKeys.of(rule.prefix()).ownPrefixes());
-    this.byApplication =
-        new PrefixIndex<>(
-            all.stream().flatMap(rule -> ProtectedProperties.of(rule).stream()).toList(),
-            one -> one.application().ownPrefixes());
+    this.byApplication = new PrefixIndex<>(properties, one -> one.application().ownPrefixes());
+    this.shared = new SharedProtection(properties, records);
     this.applications =
-        all.stream()
-            .flatMap(rule -> ProtectedProperties.of(rule).stream())
-            .map(ProtectedProperties::application)
-            .distinct()
-            .toList();
+        properties.stream().map(ProtectedProperties::application).distinct().toList();
     this.sharedLayers =
         new PrefixIndex<>(
             applications.stream()
@@ -107,7 +112,16 @@ public final class ApprovalRules {
 
   /** Whether a change of these keys could be subject to a rule. */
   public boolean concerns(KeyRange keys) {
-    return !byKey.overlapping(keys).isEmpty() || !near(keys).isEmpty();
+    return !byKey.overlapping(keys).isEmpty() || !near(keys).isEmpty() || reachOthers(keys);
+  }
+
+  /** Whether some of the keys are in a shared layer that an application under a rule can read. */
+  public boolean reachOthers(KeyRange keys) {
+    return !shared.near(keys).isEmpty();
+  }
+
+  List<ProtectedProperties> readersOf(ProtectedProperties inSharedLayer) {
+    return shared.readersOf(inSharedLayer);
   }
 
   /**
@@ -120,7 +134,7 @@ public final class ApprovalRules {
     written.forEach(
         keys -> {
           near(keys).forEach(one -> addTargets(one.application(), targets));
-          sharedLayers.overlapping(keys).forEach(shared -> targets.add(shared.root()));
+          sharedLayers.overlapping(keys).forEach(layer -> targets.add(layer.root()));
           for (ApprovalRule rule : byKey.overlapping(keys)) {
             Optional<Layer> layer =
                 keys.isSingle() ? Layer.of(Key.of(keys.start()).toString()) : Optional.empty();
@@ -130,15 +144,47 @@ public final class ApprovalRules {
                     one -> addTargets(one.owner(), targets), () -> targets.add(rule.prefix()));
           }
         });
+    return withParents(RolloutKeys.ACTIVE, targets);
+  }
+
+  /**
+   * Returns the ranges of {@link RolloutKeys#ACTIVE} for the rollouts that can meet one of a shared
+   * layer in a protected profile. Unlike {@link #activeKeysNear}, it leaves out all other
+   * applications, and takes time in proportion to the number of protected ones.
+   */
+  public Set<KeyRange> activeKeysOfReaders(ApplicationKeys layer) {
+    boolean allProtected = !byKey.overlapping(KeyRange.single(Key.of(layer.root()))).isEmpty();
+    return withParents(
+        RolloutKeys.ACTIVE,
+        allProtected
+            ? List.of(layer.root())
+            : Stream.concat(Stream.of(layer), applications.stream())
+                .map(one -> resolve(one).owners())
+                .filter(owners -> owners.contains(layer))
+                .flatMap(owners -> owners.stream().map(ApplicationKeys::target))
+                .toList());
+  }
+
+  /** Returns the ranges in which the rules that concern these applications are stored. */
+  public static Set<KeyRange> keysOfRules(Collection<ApplicationKeys> applications) {
+    return withParents(
+        RolloutKeys.APPROVAL,
+        applications.stream().flatMap(one -> one.ownPrefixes().stream()).toList());
+  }
+
+  /**
+   * Returns the keys in a folder that are named after these prefixes, after a prefix below them, or
+   * after a parent prefix. For example, a rollout or a rule of {@code config/} concerns {@code
+   * config/shop/} too.
+   */
+  private static Set<KeyRange> withParents(String folder, Collection<String> prefixes) {
     Set<KeyRange> ranges = new LinkedHashSet<>();
-    for (String target : targets) {
-      ranges.add(KeyRange.prefix(RolloutKeys.ACTIVE + target));
-      // Also look for rollouts of each parent prefix, such as config/ for config/shop/, because
-      // they can change the application's keys too.
-      for (int end = target.indexOf('/');
-          end >= 0 && end < target.length() - 1;
-          end = target.indexOf('/', end + 1)) {
-        ranges.add(KeyRange.single(RolloutKeys.active(target.substring(0, end + 1))));
+    for (String prefix : prefixes) {
+      ranges.add(KeyRange.prefix(folder + prefix));
+      for (int end = prefix.indexOf('/');
+          end >= 0 && end < prefix.length() - 1;
+          end = prefix.indexOf('/', end + 1)) {
+        ranges.add(KeyRange.single(Key.of(folder + prefix.substring(0, end + 1))));
       }
     }
     return ranges;
@@ -188,8 +234,14 @@ public final class ApprovalRules {
         .toList();
   }
 
-  List<ProtectedProperties> near(KeyRange keys) {
+  private List<ProtectedProperties> near(KeyRange keys) {
     return byApplication.overlapping(keys);
+  }
+
+  /** Returns what is protected in a key's layer, by its own rules and by those of its readers. */
+  private Stream<ProtectedProperties> around(Key key) {
+    KeyRange single = KeyRange.single(key);
+    return Stream.concat(near(single).stream(), shared.near(single).stream());
   }
 
   /**
@@ -197,18 +249,17 @@ public final class ApprovalRules {
    * a document, such as a YAML file, stored under this key.
    */
   List<ProtectedProperties> reachableFrom(Key key) {
-    return near(KeyRange.single(key)).stream()
+    return around(key)
         .filter(one -> one.placeOf(key).filter(one::isReachableFrom).isPresent())
         .toList();
   }
 
   /**
-   * Whether the key is in a base layer, and names a property that a profile under an approval rule
-   * could inherit from it.
+   * Whether the key is in a base layer or a shared layer, and names a property that a profile under
+   * an approval rule could inherit from it.
    */
   boolean isInheritable(Key key) {
-    return near(KeyRange.single(key)).stream()
-        .anyMatch(one -> one.placeOf(key).flatMap(one::inheritable).isPresent());
+    return around(key).anyMatch(one -> one.placeOf(key).flatMap(one::inheritable).isPresent());
   }
 
   /**

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,10 @@ public final class Coverage {
   private final Optional<RolloutReader> store;
   private final Predicate<Key> readable;
   private final Set<ApprovalRule> found = new LinkedHashSet<>();
+
+  /** The properties of shared layers that changes reach which no stored rule covers. */
+  private final Set<ProtectedProperties> reached = new LinkedHashSet<>();
+
   private final Map<Layer, List<KeyValue>> newestDocuments = new HashMap<>();
   private final Map<Map.Entry<String, Dialect>, Set<String>> namesByLayer = new HashMap<>();
   private boolean countsOverrides = true;
@@ -78,13 +83,20 @@ public final class Coverage {
     return this;
   }
 
+  /** Returns the stored rules that were found, and then an implied one for each shared layer. */
   public List<ApprovalRule> rules() {
-    return List.copyOf(found);
+    Map<String, Set<ApprovalRule>> byLayer = new LinkedHashMap<>();
+    for (ProtectedProperties one : reached) {
+      Set<ApprovalRule> stored =
+          byLayer.computeIfAbsent(one.application().target(), first -> new LinkedHashSet<>());
+      rules.readersOf(one).forEach(reader -> stored.add(reader.rule()));
+    }
+    List<ApprovalRule> all = new ArrayList<>(found);
+    byLayer.forEach((layer, stored) -> all.add(new ApprovalRule(layer, "", List.copyOf(stored))));
+    return List.copyOf(all);
   }
 
-  /**
-   * Returns the profile layers that were read to see whether they override a changed base property.
-   */
+  /** Returns the layers that were read to see whether they override a changed property. */
   Set<KeyRange> overridingLayers() {
     return namesByLayer.keySet().stream()
         .map(one -> KeyRange.prefix(one.getKey()))
@@ -110,42 +122,90 @@ public final class Coverage {
    * @param known whether the caller may read the old and new values
    */
   void add(Key key, Optional<Value> before, List<Optional<Value>> outcomes, boolean known) {
-    found.addAll(rules.coveringName(KeyRange.single(key)));
-    for (ProtectedProperties properties : rules.reachableFrom(key)) {
-      Place place = properties.placeOf(key).orElseThrow();
-      if (document(place.path(), Octets.utf8("")).isEmpty() && isInherited(properties, place)) {
-        found.add(properties.rule());
+    Predicate<ProtectedProperties> changed = one -> alters(one, key, before, outcomes, known);
+    List<ProtectedProperties> candidates = rules.reachableFrom(key);
+    List<ProtectedProperties> ofReaders =
+        candidates.stream().filter(one -> one.shared() && !reached.contains(one)).toList();
+    Set<ApprovalRule> own = new LinkedHashSet<>(rules.coveringName(KeyRange.single(key)));
+    for (ProtectedProperties one : candidates) {
+      boolean settled =
+          own.contains(one.rule()) || (found.contains(one.rule()) && ofReaders.isEmpty());
+      if (!one.shared() && !settled && changed.test(one)) {
+        own.add(one.rule());
       }
-      if (!found.contains(properties.rule())
-          && (known
-              ? WorkMeter.part(() -> changes(properties, key, place, before, outcomes))
-              : Stream.concat(Stream.of(before), outcomes.stream())
-                  .anyMatch(one -> document(place, one).isPresent()))) {
-        found.add(properties.rule());
-      }
+    }
+    found.addAll(own);
+    if (own.isEmpty()) {
+      ofReaders.stream().filter(changed).forEach(reached::add);
     }
   }
 
+  /** Whether a change of a key can alter one of the protected properties. */
+  private boolean alters(
+      ProtectedProperties properties,
+      Key key,
+      Optional<Value> before,
+      List<Optional<Value>> outcomes,
+      boolean known) {
+    Place place = properties.placeOf(key).orElseThrow();
+    if (document(place.path(), Octets.utf8("")).isEmpty() && isInherited(properties, place)) {
+      return true;
+    }
+    return known
+        ? WorkMeter.part(() -> changes(properties, key, place, before, outcomes))
+        : Stream.concat(Stream.of(before), outcomes.stream())
+            .anyMatch(one -> document(place, one).isPresent());
+  }
+
   /**
-   * Whether a profile under the approval rule inherits the property that this base layer key names,
-   * because it does not override it.
+   * Whether a profile under the approval rule inherits the property that this key of a base layer
+   * or a shared layer names, because no higher layer overrides it.
    */
   private boolean isInherited(ProtectedProperties properties, Place place) {
     return properties
         .inheritable(place)
-        .filter(name -> !isOverridden(properties, name, Dialect.SMALLRYE))
+        .filter(name -> !isOverridden(properties, place, name, Dialect.SMALLRYE))
         .isPresent();
   }
 
-  private boolean isOverridden(ProtectedProperties properties, String name, Dialect dialect) {
+  /** Whether each protected profile gets a property from a layer above that of a key. */
+  private boolean isOverridden(
+      ProtectedProperties properties, Place place, String name, Dialect dialect) {
+    Predicate<String> sets =
+        layer ->
+            namesByLayer
+                .computeIfAbsent(Map.entry(layer, dialect), any -> namesIn(layer, dialect))
+                .contains(dialect.visible(name));
+    Set<String> profiles =
+        properties.profiles().isEmpty() ? Set.of(place.profile()) : properties.profiles();
+    Predicate<String> byOwnProfile =
+        profile ->
+            place.profile().isEmpty()
+                && !profile.isEmpty()
+                && sets.test(properties.application().layer(profile));
     return countsOverrides
-        && properties.profiles().stream()
-            .map(properties.application()::layer)
+        && profiles.stream()
+            .allMatch(byOwnProfile.or(profile -> isSetByReaders(properties, profile, sets)));
+  }
+
+  /**
+   * Whether each protected application hides a property of {@code config/application/} with its own
+   * value. Only layers that the caller may read count, so that the result reveals no names in
+   * others.
+   *
+   * <p>A named shared layer never counts as hidden, nor as hiding. Instances choose their named
+   * layers themselves, and a Config Server client can even rank one above the application.
+   */
+  private boolean isSetByReaders(
+      ProtectedProperties properties, String profile, Predicate<String> sets) {
+    return properties.shared()
+        && properties.application().isShared()
+        && rules.readersOf(properties).stream()
+            .map(ProtectedProperties::application)
             .allMatch(
-                layer ->
-                    namesByLayer
-                        .computeIfAbsent(Map.entry(layer, dialect), any -> namesIn(layer, dialect))
-                        .contains(dialect.visible(name)));
+                reader ->
+                    Stream.of(reader.layer(profile), reader.target())
+                        .anyMatch(layer -> readable.test(Key.of(layer)) && sets.test(layer)));
   }
 
   /**
@@ -308,7 +368,11 @@ public final class Coverage {
     List<Section> sections = parse(document, value, dialect);
     Set<Setting> all =
         properties.settings(
-            place, document, sections, dialect, name -> isOverridden(properties, name, dialect));
+            place,
+            document,
+            sections,
+            dialect,
+            name -> isOverridden(properties, place, name, dialect));
     // A key such as quarkus.log.console.json ends like a document's name but holds a plain value,
     // so count it as one property.
     if ((sections.isEmpty() || isVerbatim(Optional.of(value))) && isInherited(properties, place)) {

@@ -29,9 +29,9 @@ import java.util.function.Predicate;
 
 /**
  * Checks a direct write against the approval rules where the key names alone do not decide. That is
- * the case for documents that may set protected properties, base values that a protected profile
- * may inherit, and range deletes in an application that has a rule. All branches of a transaction
- * are checked.
+ * the case for documents that may set protected properties, base values and shared values that a
+ * protected profile may inherit, and range deletes in an application that has a rule. All branches
+ * of a transaction are checked.
  */
 public final class DocumentWrite {
   private static final Octets NO_TYPE = Octets.utf8("");

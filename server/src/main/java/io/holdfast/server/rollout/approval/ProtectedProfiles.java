@@ -38,12 +38,20 @@ record ProtectedProfiles(ApplicationKeys place, Set<String> profiles) {
       ApprovalRules all,
       Function<String, Set<ApplicationKeys>> applicationsUnder) {
     Set<ProtectedProfiles> found = new LinkedHashSet<>();
-    for (ApplicationKeys owner : placesOf(target, changes, covering)) {
+    List<ApprovalRule> stored = covering.stream().filter(rule -> !rule.isImplied()).toList();
+    List<ApplicationKeys> implied =
+        covering.stream()
+            .filter(ApprovalRule::isImplied)
+            .map(rule -> ApplicationKeys.of(rule.prefix()))
+            .toList();
+    Set<ApplicationKeys> places = placesOf(target, changes, stored);
+    places.addAll(implied);
+    for (ApplicationKeys owner : places) {
       ApplicationKeys place = all.resolve(owner);
-      Optional<ProtectedProfiles> own = under(covering, place);
+      Optional<ProtectedProfiles> own = under(stored, place);
       own.ifPresent(found::add);
-      if (own.isPresent()) {
-        readersOf(place, covering, all, applicationsUnder)
+      if (own.isPresent() || implied.contains(place)) {
+        readersOf(place, stored, all, applicationsUnder)
             .forEach(one -> under(all.concerning(one), one).ifPresent(found::add));
       }
     }

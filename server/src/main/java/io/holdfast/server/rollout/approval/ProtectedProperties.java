@@ -34,9 +34,15 @@ import java.util.stream.Stream;
  * and everything below it, in the application {@code config/shop}, for the profile {@code prod}.
  *
  * @param profiles empty for all
+ * @param shared whether {@code application} is a shared layer, in which the rule of an application
+ *     that reads it protects the properties
  */
 record ProtectedProperties(
-    ApprovalRule rule, ApplicationKeys application, Set<String> profiles, NameScope scope) {
+    ApprovalRule rule,
+    ApplicationKeys application,
+    Set<String> profiles,
+    NameScope scope,
+    boolean shared) {
 
   private static final Pattern VARIABLE = Pattern.compile("[A-Z0-9_]+");
   private static final Pattern NOT_ALPHANUMERIC = Pattern.compile("[^A-Za-z0-9]");
@@ -79,12 +85,19 @@ record ProtectedProperties(
       ApplicationKeys application = ApplicationKeys.of(folder).withoutProfile();
       Optional<String> profile = application.profileOf(folder);
       if (profile.isPresent()) {
-        return List.of(new ProtectedProperties(rule, application, Set.of(profile.get()), name));
+        return List.of(
+            new ProtectedProperties(rule, application, Set.of(profile.get()), name, false));
       }
-      readings.add(new ProtectedProperties(rule, application, ProfileNames.named(key), name));
+      readings.add(
+          new ProtectedProperties(rule, application, ProfileNames.named(key), name, false));
       start = end + 1;
     }
     return readings;
+  }
+
+  /** Returns the same properties and profiles in a shared layer that the application reads. */
+  ProtectedProperties inShared(ApplicationKeys layer) {
+    return new ProtectedProperties(rule, layer, profiles, scope, true);
   }
 
   Optional<Place> placeOf(Key key) {
@@ -108,11 +121,15 @@ record ProtectedProperties(
   }
 
   /**
-   * Returns the property that a base layer key names, if a protected profile would inherit it
-   * unless it has a value of its own.
+   * Returns the property that a key of a base layer or a shared layer names, if a protected profile
+   * would inherit it unless a higher layer has a value for it.
    */
   Optional<String> inheritable(Place place) {
-    return PropertyName.of(place.path).filter(own -> place.profile.isEmpty() && isInheritable(own));
+    return PropertyName.of(place.path)
+        .filter(
+            own ->
+                (place.profile.isEmpty() && isInheritable(own))
+                    || (shared && covers(own, isFor(place.profile))));
   }
 
   private boolean isInheritable(String property) {
@@ -190,7 +207,7 @@ record ProtectedProperties(
    *
    * @param place the key that holds the document
    * @param overridden tests whether the protected profiles have their own value for a property, and
-   *     so do not inherit it from a document in the base layer
+   *     so do not inherit it from a document in the base layer or a shared layer
    */
   Set<Setting> settings(
       Place place,
@@ -205,12 +222,14 @@ record ProtectedProperties(
       Optional<Entry> condition = section.condition();
       boolean inProfile = whole || condition.filter(one -> selects(one, general)).isPresent();
       String text = condition.map(one -> one.value().toString()).orElse("");
-      Predicate<String> inherited =
+      Predicate<String> reaches =
           property ->
-              general
-                  && condition.isEmpty()
-                  && isInheritable(property)
-                  && !overridden.test(property);
+              covers(property, inProfile)
+                  ? !(shared && overridden.test(property))
+                  : general
+                      && condition.isEmpty()
+                      && isInheritable(property)
+                      && !overridden.test(property);
       // Identify the section by the number of protected settings before it, not by its index.
       // Adding a section without protected properties to the document then does not change the
       // result.
@@ -220,7 +239,7 @@ record ProtectedProperties(
               entry ->
                   document
                       .name(entry.name())
-                      .filter(property -> covers(property, inProfile) || inherited.test(property))
+                      .filter(reaches)
                       .ifPresent(
                           property ->
                               settings.add(

@@ -1,7 +1,11 @@
 package io.holdfast.server.rollout.usecase;
 
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ApprovalRule;
@@ -12,9 +16,11 @@ import io.holdfast.server.rollout.Rollout;
 import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.rollout.RolloutReader;
 import io.holdfast.server.rollout.Texts;
+import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.rollout.approval.ApprovalRules;
 import io.holdfast.server.rollout.approval.Coverage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +38,8 @@ record Approval(
     List<ApprovalRule> rules, List<Change> changes, ApprovalRules all, ApprovedEffects effects) {
   static final String DISTURBED =
       "another rollout in progress alters the approved effect; start it when that has ended";
+  private static final String OF_READER =
+      "root or an approver of an application that the change reaches";
 
   /**
    * Finds the approval rules that apply to a draft. It reads no stored value except those of the
@@ -48,11 +56,66 @@ record Approval(
   }
 
   /**
-   * Returns the store revision at which the approval rules were read. A write that relies on this
-   * object must fail if a rule was added or changed after that revision.
+   * Makes a transaction fail if a rule or a list of shared layers that can concern the draft has
+   * changed since this object was made.
+   *
+   * <p>Checking a draft of a named shared layer takes long if many applications use it, so only
+   * their rules and lists count. Other applications could otherwise keep it from being published.
    */
-  long rulesRevision() {
-    return all.revision();
+  Transaction underRules(Rollout draft, Transaction transaction) {
+    RolloutReader reader = effects.reader();
+    ApplicationKeys layer = all.resolve(draft.place());
+    if (draft.isWide() || !layer.used()) {
+      return transaction.underRulesOf(all.revision());
+    }
+    NamedLayers named = new NamedLayers(reader.view());
+    Set<ApplicationKeys> concerned = new HashSet<>(Set.of(layer));
+    concerned.addAll(named.users(layer));
+    concerned.addAll(named.readers(layer));
+    List<KeyRange> keys = new ArrayList<>(ApprovalRules.keysOfRules(concerned));
+    keys.addAll(List.of(NamedLayers.usersOf(layer), NamedLayers.readersOf(layer)));
+    concerned.forEach(one -> keys.add(KeyRange.single(NamedLayers.keyOf(one))));
+    // The rules were taken after the reader's revision was fixed, so they are at least as new.
+    return transaction.onlyIf(Precondition.unchanged(keys, reader.revision()));
+  }
+
+  /** Says who has to approve the draft, and why. The draft must need an approval. */
+  String requirement() {
+    List<String> needs = new ArrayList<>();
+    if (!roles().isEmpty()) {
+      needs.add("needs the role " + Texts.shortened(String.join(" and ", roles())));
+    }
+    if (hasImpliedRule()) {
+      needs.add("must be " + OF_READER);
+    }
+    String prefix = Texts.shortened(rules.get(0).prefix());
+    return "must be approved by someone other than its author, because "
+        + (rules.get(0).isImplied()
+            ? "a protected profile reads the shared layer " + prefix
+            : "of the rule on " + prefix)
+        + (needs.isEmpty() ? "" : "; the approver " + String.join(", and ", needs));
+  }
+
+  boolean hasImpliedRule() {
+    return rules.stream().anyMatch(ApprovalRule::isImplied);
+  }
+
+  private boolean hasOnlyImpliedRules() {
+    return !rules.isEmpty() && rules.stream().allMatch(ApprovalRule::isImplied);
+  }
+
+  /** Whether a user is an approver under one of the stored rules behind each implied rule. */
+  private boolean approvesForReaders(Permissions reviewer) {
+    return rules.stream()
+        .filter(ApprovalRule::isImplied)
+        .allMatch(rule -> rule.reached().stream().anyMatch(one -> isApprover(reviewer, one)));
+  }
+
+  private static boolean isApprover(Permissions reviewer, ApprovalRule stored) {
+    KeyRange keys = KeyRange.prefix(stored.prefix());
+    return reviewer.may(keys, AccessKind.READ)
+        && reviewer.may(keys, AccessKind.WRITE)
+        && missingRole(List.of(stored), reviewer.auth(), reviewer.caller()).isEmpty();
   }
 
   List<String> roles() {
@@ -77,7 +140,8 @@ record Approval(
   /**
    * Returns the layers for which the reviewer lacks the permissions to approve the draft. Only
    * changes that an approval rule covers count, because the author could write the others directly.
-   * If no rule covers the draft, all changes count.
+   * If no rule covers the draft, all changes count. Under an implied rule, read permission is
+   * enough, because the approver belongs to an application that only reads the shared layer.
    */
   private List<String> missingLayers(Permissions reviewer, Rollout rollout) {
     Map<String, List<Change>> byLayer = new TreeMap<>();
@@ -88,9 +152,15 @@ record Approval(
       }
     }
     if (!rules.isEmpty()) {
-      byLayer.values().removeIf(some -> of(all, effects, some, key -> true).rules().isEmpty());
+      byLayer.values().removeIf(some -> needsNoWritePermission(reviewer, some));
     }
     return List.copyOf(byLayer.keySet());
+  }
+
+  private boolean needsNoWritePermission(Permissions reviewer, List<Change> some) {
+    boolean readable = some.stream().allMatch(one -> reviewer.mayRead(one.key()));
+    return of(all, effects, some, key -> true).rules().stream()
+        .allMatch(rule -> rule.isImplied() && readable);
   }
 
   /** Returns why a user cannot approve or reject a draft, or empty if they can. */
@@ -104,10 +174,15 @@ record Approval(
     if (objection.isPresent()) {
       return objection;
     }
+    if (!approvesForReaders(reviewer)) {
+      return Optional.of("the approver must be " + OF_READER);
+    }
     List<String> layers = missingLayers(reviewer, rollout);
     if (!layers.isEmpty()) {
       return Optional.of(
-          "the approver needs read and write permission on "
+          "the approver needs "
+              + (hasOnlyImpliedRules() ? "read" : "read and write")
+              + " permission on "
               + layers.stream()
                   .map(
                       layer ->
@@ -225,7 +300,11 @@ record Approval(
     if (role.isPresent()) {
       return Optional.of("that user lacks the role " + Texts.shortened(role.get()));
     }
-    return missingLayers(new Permissions(auth, approver), rollout).isEmpty()
+    Permissions permissions = new Permissions(auth, approver);
+    if (!approvesForReaders(permissions)) {
+      return Optional.of("that user is not " + OF_READER);
+    }
+    return missingLayers(permissions, rollout).isEmpty()
         ? Optional.empty()
         : Optional.of("that user lacks read or write permission on a protected layer");
   }
@@ -245,6 +324,7 @@ record Approval(
     RolloutReader reader = effects.reader();
     long created = reader.creationOf(draft);
     return rules.stream()
+        .flatMap(rule -> rule.stored().stream())
         .anyMatch(
             rule ->
                 reader.creationOf(KeyRange.single(RolloutKeys.approval(rule.prefix()))) > created);

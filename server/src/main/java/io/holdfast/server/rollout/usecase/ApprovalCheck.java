@@ -44,6 +44,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -435,7 +436,13 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
         EtcdError.APPROVAL_REQUIRED, causeOf(rule) + "; see holdfast draft create");
   }
 
+  /** Describes a rule. An implied one names no reader, because the caller may not know them. */
   private static String causeOf(ApprovalRule rule) {
+    if (rule.isImplied()) {
+      return Texts.shortened(rule.prefix())
+          + " is a shared layer, and this change reaches a protected profile, so it needs an"
+          + " approved draft";
+    }
     return Texts.shortened(rule.prefix())
         + " changes only through an approved draft"
         + (Layer.hasProfile(rule.prefix())
@@ -484,7 +491,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
           List<ApprovalRule> all = reader.rules();
           return new ApprovalRules(
               all,
-              all.isEmpty() ? List.of() : new NamedLayers(reader.view()).all(),
+              all.isEmpty() ? Map.of() : new NamedLayers(reader.view()).all(),
               reader.revision());
         });
   }

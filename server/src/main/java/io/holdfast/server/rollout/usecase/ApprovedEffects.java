@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import com.google.common.collect.Sets;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.Precondition;
@@ -39,13 +40,6 @@ import java.util.stream.Stream;
 /** Compares what drafts would change now with what their approvers saw (docs/adr/0099). */
 record ApprovedEffects(StepRunner steps, RolloutReader reader) {
   static final String ALTERED = "another change has altered its effect, so it needs a new approval";
-
-  /**
-   * The maximum number of layers that a write's precondition lists one by one. The precondition
-   * requires that the layers read by the approval check are unchanged. With more layers, it covers
-   * their whole common prefix instead, such as {@code config/}.
-   */
-  private static final int LAYERS_MAX = 256;
 
   /**
    * Returns the prefixes of all keys that can influence which property values a draft for this
@@ -267,20 +261,17 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
    * progress have changed since they were read.
    */
   Precondition unchanged(Rollout draft, Set<KeyRange> layers) {
-    return unchanged(activeKeysNear(draft), layers, draft.place().root());
-  }
-
-  Precondition unchanged(Collection<KeyRange> activeKeys, Set<KeyRange> layers, String root) {
-    List<KeyRange> ranges = new ArrayList<>(activeKeys);
-    ranges.addAll(layers.size() > LAYERS_MAX ? Set.of(KeyRange.prefix(root)) : layers);
-    return Precondition.unchanged(ranges, reader.revision());
+    return Precondition.unchanged(Sets.union(activeKeysNear(draft), layers), reader.revision());
   }
 
   private Set<KeyRange> activeKeysNear(Rollout draft) {
-    return steps
-        .gate()
-        .rules()
-        .activeKeysNear(draft.draft().layers().stream().map(KeyRange::prefix));
+    ApprovalRules rules = steps.gate().rules();
+    ApplicationKeys place = rules.resolve(draft.place());
+    Set<KeyRange> near =
+        rules.activeKeysNear(draft.draft().layers().stream().map(KeyRange::prefix));
+    return near.isEmpty() || draft.isWide() || !place.isReadByOthers()
+        ? near
+        : rules.activeKeysOfReaders(place);
   }
 
   /**

@@ -84,7 +84,7 @@ record Controls(StepRunner steps) {
     Rollout started =
         draft.started(emergency ? start.skipping(Emergencies.skipOf(who)) : start, run);
     Transaction transaction = stages.isEmpty() ? writing : new Transaction(reader);
-    transaction.underRulesOf(approval.rulesRevision());
+    approval.underRules(draft, transaction);
     transaction.onlyIf(approval.effects().unchanged(draft, verdict.layers()));
     String unreached = reportUnreached(reader, who, started);
     Restarting restarting = new Restarting(steps, reader);
@@ -227,12 +227,8 @@ record Controls(StepRunner steps) {
     String detail =
         invalid.map(reason -> reason + "; ").orElse("")
             + rollout.title()
-            + " must be approved by someone other than its author, because of the rule on "
-            + Texts.shortened(approval.rules().get(0).prefix())
-            + (approval.roles().isEmpty()
-                ? ""
-                : "; the approver needs the role "
-                    + Texts.shortened(String.join(" and ", approval.roles())));
+            + " "
+            + approval.requirement();
     return steps.permissions(
         steps
             .gate()

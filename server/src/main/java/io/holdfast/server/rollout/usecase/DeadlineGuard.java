@@ -1,5 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
+import com.google.common.collect.Sets;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Operation;
@@ -125,8 +126,7 @@ final class DeadlineGuard implements WriteCheck {
     if (refusal.isPresent()) {
       throw refusal.get();
     }
-    return new ApprovedEffects(steps, reader)
-        .unchanged(chosen.read(), effect.layers(), first.place().root());
+    return Precondition.unchanged(Sets.union(chosen.read(), effect.layers()), reader.revision());
   }
 
   /** Returns the key ranges that can influence the properties that a temporary change has set. */

@@ -200,9 +200,7 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
     Rollout changed = rollout.with(rollout.draft().with(next));
     return steps.write(
         permissions.elevated(false),
-        new Transaction(reader)
-            .underRulesOf(approval.rulesRevision())
-            .store(changed, stored.modRevision()),
+        approval.underRules(rollout, new Transaction(reader)).store(changed, stored.modRevision()),
         new Status(permissions.shown(changed), next.isPending(), false));
   }
 

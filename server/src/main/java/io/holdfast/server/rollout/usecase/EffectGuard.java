@@ -270,7 +270,7 @@ final class EffectGuard implements WriteCheck {
               steps.urgent().rollBack(reader, steps.starter(rollout, "RollBack"), stored, step),
               read);
         }
-        read = read.and(effects.unchanged(Set.of(), verdict.layers(), rollout.place().root()));
+        read = read.and(Precondition.unchanged(verdict.layers(), reader.revision()));
       }
       return new Decision(Optional.empty(), steps.nothing(reader, null), read);
     }

@@ -161,7 +161,8 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
   }
 
   private boolean mayApprove(Rollout rollout, Approval approval) {
-    return isReviewer(approval.changes()) && approval.objection(permissions, rollout).isEmpty();
+    return (approval.hasImpliedRule() || isReviewer(approval.changes()))
+        && approval.objection(permissions, rollout).isEmpty();
   }
 
   /**

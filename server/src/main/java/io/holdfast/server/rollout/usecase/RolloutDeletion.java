@@ -96,11 +96,14 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
 
   /**
    * Adds the deletion of the application's approval rules, and returns whether any rule protects
-   * its values.
+   * its values, be it that of an application that reads them as a shared layer.
    */
   private boolean addRules(ApplicationDeletion deletion, RolloutReader reader) {
     ApplicationKeys application = deletion.application();
-    boolean protectsValues = false;
+    boolean protectsValues =
+        application.ownPrefixes().stream()
+            .map(KeyRange::prefix)
+            .anyMatch(steps.gate().rules()::reachOthers);
     for (ApprovalRule rule : reader.rules()) {
       protectsValues |=
           new DraftService.Rule(rule.prefix(), rule.approverRole()).concerns(application);

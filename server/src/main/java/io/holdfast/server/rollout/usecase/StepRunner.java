@@ -277,8 +277,8 @@ record StepRunner(
             .orElse(why);
     Rollout completed = active.ended(Rollout.State.COMPLETED, reason, nowMillis()).with(findings);
     Transaction transaction =
-        new Transaction(reader)
-            .underRulesOf(approval.rulesRevision())
+        approval
+            .underRules(active, new Transaction(reader))
             .changeAll(changes)
             .markCompleted(active.draft())
             .deactivate(active, another(reader, active))

@@ -70,7 +70,7 @@ public final class WaitingDrafts {
   /** Returns the number of waiting drafts for each rule that has any. */
   public Map<ApprovalRule, Long> byRule() {
     return results.values().stream()
-        .flatMap(one -> one.rules().stream())
+        .flatMap(one -> one.rules().stream().flatMap(rule -> rule.stored().stream()).distinct())
         .collect(Collectors.groupingBy(rule -> rule, Collectors.counting()));
   }
 

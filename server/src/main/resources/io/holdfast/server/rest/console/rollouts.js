@@ -111,7 +111,7 @@ function rulesSection(rules, folder, refresh) {
     note('Anyone with write permission can then change ', element('code', {}, prefix), ' directly.')).then(refresh);
   return [
     bar(element('h2', {class: 'grow'}, 'Approval rules'), mayManage && button('Require approval', add)),
-    rules.length === 0 ? note(rights.usersOn ? 'No approval is required.' : 'Approval rules require authentication to be enabled.')
+    rules.length === 0 ? note(rights.usersOn ? 'There are no approval rules here.' : 'Approval rules require authentication to be enabled.')
       : table('Approval rules', ['Prefix', 'Approvers', ...(mayManage ? ['Action'] : [])], rules.map(({prefix, approverRole}) => [
         element('span', {class: 'key'}, shownName(prefix)),
         approverRole ? `Users with write permission and the role ${approverRole}` : 'Users with write permission',

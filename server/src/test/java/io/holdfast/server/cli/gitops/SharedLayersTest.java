@@ -49,6 +49,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -104,7 +105,21 @@ class SharedLayersTest extends GitOpsFixture {
   private void write(String... pairs) {
     for (String pair : pairs) {
       String[] parts = named(pair).split("=", 2);
-      put(parts[0], parts[1]);
+      if (pair.startsWith("application")) {
+        inEmergency(root -> root.put(prefix + parts[0], parts[1]));
+      } else {
+        put(parts[0], parts[1]);
+      }
+    }
+  }
+
+  /** Writes the layer of all applications, which the protected ones of other tests read too. */
+  private static void inEmergency(Consumer<Connection> write) {
+    Properties login = new Properties();
+    login.putAll(Map.of("user", "root", "password", "pw", "emergency", "true"));
+    try (Connection root =
+        Drivers.connect("etcd://" + endpoint() + "?connectTimeout=60s&requestTimeout=60s", login)) {
+      write.accept(root);
     }
   }
 
@@ -253,7 +268,7 @@ class SharedLayersTest extends GitOpsFixture {
           .exits(0)
           .says("~ acks: none -> all", "holdfast application share db orders --revoke");
     } finally {
-      store.delete("config/application/region");
+      inEmergency(root -> root.delete("config/application/region"));
     }
   }
 
@@ -386,9 +401,7 @@ class SharedLayersTest extends GitOpsFixture {
     command("application use orders kafka --approve" + approver).exits(1).says("nobody has asked");
     command("application use orders kafka --emergency").exits(1).says("cannot be skipped");
     command("application create orders --use=kafka").exits(1);
-    command("application use orders kafka" + editor)
-        .exits(5)
-        .says("waits for approval", "orders has an approval rule, but config/kafka,prod/ has none");
+    command("application use orders kafka" + editor).exits(5).says("waits for approval");
     command("application describe orders").says("wait for approval: kafka (asked for by ann)");
     command("application use orders kafka --approve" + editor)
         .exits(1)
@@ -410,15 +423,81 @@ class SharedLayersTest extends GitOpsFixture {
 
     command("application use orders kafka --approve" + approver).exits(0);
     assertEquals("all", orders("prod").get("acks"));
-    command("application describe orders" + editor)
-        .says("config/kafka,prod/ has none")
-        .omits("wait for approval");
-    command("application create kafka --require-approval=prod").exits(0);
-    command("application describe orders" + editor).omits("warning");
+    command("application describe orders" + editor).omits("warning").omits("wait for approval");
 
     command("application use orders ,").exits(5);
     command("application use orders kafka" + editor).exits(0).says("withdrawal");
     command("application use orders , --approve" + approver).exits(1).says("nobody has asked");
+  }
+
+  @Test
+  void aChangeOfALayerThatAProtectedProfileReadsNeedsOneOfItsApprovers() throws Exception {
+    command("application use orders kafka").exits(0);
+    command("application create orders --require-approval=prod").exits(0);
+    String editor = member("kim", "kafka-editors");
+    String approver = member("avi", "orders-approvers");
+    String draft = "url" + suffix;
+    long before = revision();
+    try (Connection kim = connect("kim")) {
+      String refusal =
+          assertThrows(
+                  HoldfastException.class, () -> kim.put(named("config/kafka,prod/url"), "evil"))
+              .getMessage();
+      assertHas(refusal, "is a shared layer", "holdfast draft create");
+      assertFalse(refusal.contains("orders"), refusal);
+      kim.put(named("config/kafka,dev/url"), "local");
+    }
+
+    command("draft create " + draft + " --application=kafka --profile=prod --set=url=pg" + editor)
+        .exits(0);
+    command("rollout start " + draft + editor).exits(5).says("approver").omits("orders");
+    assertHas(inbox("avi"), "url", "may_approve: true");
+    awaitCounted(1);
+    command("draft approve " + draft + member("ann", "orders-editors")).exits(5);
+    command("draft approve " + draft + member("olaf", "kafka-editors")).exits(5).omits("orders");
+    command("draft diff " + draft + approver).exits(0).says("url: pg");
+    command("draft approve " + draft + approver).exits(0);
+    command("rollout start " + draft + editor).exits(0);
+    assertEquals("pg", orders("prod").get("url"));
+
+    command("rollout revert " + draft + editor).exits(5);
+    command("config rollback kafka " + before + " --profile=prod" + editor).exits(5);
+    assertEquals("pg", orders("prod").get("url"));
+  }
+
+  @Test
+  void theLayerOfAllApplicationsIsApprovedWithTheRolesOfAProtectedOne() throws Exception {
+    command("application create orders --require-approval=prod").exits(0);
+    String approver = member("avi", "orders-approvers");
+    String draft = "all" + suffix;
+    file("application-prod.properties", draft + "=1");
+    apply().exits(5).says("is a shared layer");
+    command(
+            "draft create %s --application=application --profile=prod --set=%1$s=1"
+                .formatted(draft))
+        .exits(0);
+    command("rollout start " + draft).exits(5);
+    command("draft approve " + draft).exits(5).says("their own");
+    command("draft approve " + draft + approver).exits(0);
+    command("rollout start " + draft).exits(0);
+    assertEquals("1", properties(named("orders"), "prod").get(draft));
+
+    command(
+            "draft create un%s --application=application --profile=prod --unset=%1$s"
+                .formatted(draft))
+        .exits(0);
+    command("rollout start un" + draft + " --emergency -m Cleanup").exits(0);
+    command("config history orders --profile=prod").says("approval skipped by root");
+  }
+
+  @Test
+  void deletingALayerThatAProtectedProfileCanReadNeedsApproval() {
+    command("application create orders --require-approval=prod").exits(0);
+    command("application share kafka orders").exits(0);
+    String delete = "application delete kafka --yes --keep-revisions";
+    command(delete).exits(5).says("nothing is deleted yet");
+    command("draft approve delete-application" + member("avi", "orders-approvers")).exits(0);
+    command(delete).exits(0);
   }
 
   @Test
@@ -633,7 +712,7 @@ class SharedLayersTest extends GitOpsFixture {
     command("application use orders kafka --approve" + approver)
         .exits(1)
         .says("kafka has a temporary change");
-    command("rollout revert " + draft).exits(0);
+    command("rollout revert " + draft + " --emergency").exits(0);
     command("application use orders kafka --approve" + approver).exits(0).says("+ servers: k1");
   }
 

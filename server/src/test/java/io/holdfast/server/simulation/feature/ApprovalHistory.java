@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 /** Checks every revision of a run against what the approvers saw. */
 final class ApprovalHistory {
   static final String AS_APPROVED = "an instance gets a draft only with its approved effect";
-  static final String ONLY_DRAFTS =
-      "no direct write changes what prod inherits from the base layer";
+  static final String ONLY_DRAFTS = "no direct write changes what prod reads, in any layer";
+  static final String SECOND_PERSON = "a draft that changes what prod reads needs approval";
   static final String STAYS_VALID = "a change of something else leaves an approval valid";
 
   /** A draft, and what became of it. */
@@ -98,7 +98,7 @@ final class ApprovalHistory {
             .anyMatch(key -> key.endsWith(LayerModel.LEASE));
     if (!expiry
         && now.completed.equals(before.completed)
-        && !LayerModel.ownValues(before.layers).equals(LayerModel.ownValues(now.layers))) {
+        && !LayerModel.values(before.layers).equals(LayerModel.values(now.layers))) {
       throw new SimulationFailure(
           ONLY_DRAFTS, "at revision %s, %s became %s".formatted(number, before.layers, now.layers));
     }
@@ -107,6 +107,10 @@ final class ApprovalHistory {
   /** An instance can be ahead with one of its assignments, so each combination counts. */
   private void check(Proposal draft, Revision state, long number) {
     if (!draft.needsApproval) {
+      if (!LayerModel.effect(state.layers, draft.changes).isEmpty()) {
+        throw new SimulationFailure(
+            SECOND_PERSON, "at revision %s, %s %s".formatted(number, draft.name, draft.changes));
+      }
       return;
     }
     List<Map<String, String>> approved =

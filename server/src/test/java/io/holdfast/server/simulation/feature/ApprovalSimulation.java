@@ -55,8 +55,8 @@ import java.util.stream.Collectors;
 
 /**
  * Editors, an approver and one instance of {@code prod} on three members. The editors write the
- * layers at random, and also just when a draft is approved or started, through another member. Half
- * of the seeds protect the shared layers too, and a quarter have faults.
+ * layers at random, and also just when a draft is approved or started, through another member. The
+ * shared layers have rules of their own in only half of the seeds, and a quarter have faults.
  */
 final class ApprovalSimulation implements Cluster.Extension {
   private static final long SECONDS = 40;
@@ -69,7 +69,9 @@ final class ApprovalSimulation implements Cluster.Extension {
     REVIEW_OUTDATED,
     START_REFUSED,
     START_WAITS_FOR_OTHER_ROLLOUT,
-    ROLLED_BACK_BY_WRITE
+    ROLLED_BACK_BY_WRITE,
+    UNPROTECTED_LAYER_WRITTEN,
+    UNPROTECTED_LAYER_REFUSED
   }
 
   private record EmptyStore(long revision) implements StoreView {
@@ -227,14 +229,19 @@ final class ApprovalSimulation implements Cluster.Extension {
   }
 
   private void edit(String layer, Command.Txn write) {
-    boolean nearRule =
-        layer.equals(LayerModel.BASE) || (protectsShared && !layer.equals(LayerModel.DEV));
+    boolean nearRule = !layer.equals(LayerModel.DEV);
+    boolean unprotected = !protectsShared && !layer.startsWith("config/shop");
     requests.send(
         member -> member.keyValues().as(rules.as(Rules.USER)).txn(write),
         (response, failure) -> {
           Optional<EtcdError> refusal = errorOf(failure).filter(one -> !isOutage(one));
           if (refusal.filter(one -> !nearRule || one != EtcdError.APPROVAL_REQUIRED).isPresent()) {
             throw new SimulationFailure(STAY_ALLOWED, layer + ": " + failure.getMessage());
+          }
+          if (unprotected && failure == null) {
+            events.add(Event.UNPROTECTED_LAYER_WRITTEN);
+          } else if (unprotected && refusal.isPresent()) {
+            events.add(Event.UNPROTECTED_LAYER_REFUSED);
           }
         });
   }

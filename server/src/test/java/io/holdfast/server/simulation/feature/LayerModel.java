@@ -108,10 +108,9 @@ final class LayerModel {
     }
   }
 
-  /** The values as they are written, without the shared layers, which have no rule for shop. */
-  static Map<String, String> ownValues(Map<String, String> keys) {
-    return Maps.filterKeys(
-        resolve(Maps.filterKeys(keys, key -> key.startsWith("config/shop"))), NAMES::contains);
+  /** The values that prod reads from all its layers, as they are written. */
+  static Map<String, String> values(Map<String, String> keys) {
+    return Maps.filterKeys(resolve(keys), NAMES::contains);
   }
 
   private static String describe(Map<String, String> properties, String name) {
