@@ -17,7 +17,7 @@ async function state() {
   const {roles = []} = await call('auth/role/list');
   const {rollouts} = await get('rollouts');
   return {
-    keys: (await entries('')).filter(({key}) => !/^holdfast\/rollouts\/(?!approval)/.test(key)).map(({key, value, contentType}) => ({key, value, contentType})),
+    keys: (await entries('')).filter(({key}) => !/^holdfast\/(generations|rollouts\/(?!approval))/.test(key)).map(({key, value, contentType}) => ({key, value, contentType})),
     roles: await Promise.all(roles.map(async role => [role, (await call('auth/role/get', {role})).perm])),
     users: (await call('auth/user/list')).users,
     encrypted: {...await call('holdfast/encryption/status'), header: undefined},

@@ -92,7 +92,7 @@ class ConsoleIT {
     visit("team", Flavor.launcher().toString());
   }
 
-  /** A deletion compacts the store, so this visit has one of its own. */
+  /** This visit compares whole stores, so it has one of its own. */
   @Test
   void theConsoleAndTheCommandLineLeaveEqualStores(@TempDir Path folder) {
     try (Cluster single =

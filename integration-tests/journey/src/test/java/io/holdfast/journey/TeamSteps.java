@@ -63,7 +63,7 @@ record TeamSteps(Journey journey) {
     }
     // Neither needs the member that is down.
     journey.root.run(
-        "holdfast application create extra --require-approval prod; holdfast application delete extra --yes --keep-revisions");
+        "holdfast application create extra --require-approval prod; holdfast application delete extra --yes");
   }
 
   private boolean leads(Member member) {

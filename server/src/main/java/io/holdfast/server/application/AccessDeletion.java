@@ -6,6 +6,7 @@ import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Permission;
@@ -172,14 +173,11 @@ final class AccessDeletion {
       return;
     }
     if (!inPod) {
-      parts.run(
-          Stage.ACCESS,
-          ApplicationStep.writing(
-              context.useCases().keyValues(),
-              List.of(),
-              List.of(Command.Put.of(Layout.deletedUser(name), new byte[0]))));
+      List<Operation> mark = List.of(Command.Put.of(Layout.deletedUser(name), new byte[0]));
+      parts.run(Stage.USERS, who -> Steps.write(context, who, List.of(), mark));
     }
     ApplicationStep delete = who -> service.userDelete(who.caller(), name);
-    parts.add(Stage.ACCESS, "user " + name, delete.doneIf(EtcdError.USER_NAME_NOT_FOUND));
+    parts.describe(Stage.ACCESS, "user " + name);
+    parts.run(Stage.USERS, delete.doneIf(EtcdError.USER_NAME_NOT_FOUND));
   }
 }

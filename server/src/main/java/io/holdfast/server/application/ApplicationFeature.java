@@ -8,6 +8,7 @@ import io.holdfast.server.grpc.Rpc.Trait;
 import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.member.usecase.DeletedApplications;
 import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.service.WritePhase;
 import java.util.List;
@@ -18,6 +19,11 @@ public final class ApplicationFeature implements GrpcFeature {
   public void install(FeatureContext context) {
     context.add(ApplicationRecords.class, new RecordPurge(context.useCases().keyValues()));
     context.add(Notice.Source.class, new ListNotices());
+    FenceCheck fences = new FenceCheck(context.member());
+    context.addCheck(WritePhase.ADMISSION, fences::admit);
+    context.addCheck(WritePhase.CAPACITY, fences::propose);
+    context.addCheck(WritePhase.MASKING, new DeletedApplications(context.member()));
+    context.addCheck(WritePhase.VALIDATION, new UnfinishedDeletions(context.member()));
     context.addCheck(WritePhase.VALIDATION, new UsedLayerDeletions(context.member()));
     context.add(BindableService.class, WriteHeaders.around(new ApplicationsGrpcService(context)));
   }

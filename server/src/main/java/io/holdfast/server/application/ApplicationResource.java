@@ -97,17 +97,12 @@ public class ApplicationResource {
   public CompletionStage<DeletedApplication> delete(
       @QueryParam("name") @Parameter(required = true) String name,
       @QueryParam("prefix") @Parameter(description = Bodies.PREFIX) String prefix,
-      @QueryParam("keepRevisions")
-          @DefaultValue("false")
-          @Parameter(description = "Do not compact the store. Earlier versions stay readable.")
-          boolean keepRevisions,
       @QueryParam("preview") @DefaultValue("false") @Parameter(description = Bodies.PREVIEW)
           boolean preview) {
     ApplicationDeleteRequest request =
         ApplicationDeleteRequest.newBuilder()
             .setPrefix(Bodies.prefix(prefix))
             .setName(required(name))
-            .setKeepRevisions(keepRevisions)
             .setPreview(preview)
             .build();
     return exchange

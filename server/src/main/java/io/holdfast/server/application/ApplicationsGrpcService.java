@@ -33,7 +33,6 @@ import io.holdfast.server.grpc.memory.CallMemory;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.ApplicationStep;
 import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.reserved.RecordKeys;
@@ -49,11 +48,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Implements the gRPC service {@code holdfastpb.Applications}. */
 final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBase {
   private static final int TARGET_CHARS_MAX = 500;
+  private static final int CREATION_ATTEMPTS_MAX = 10;
 
   private final FeatureContext context;
   private final Steps steps;
@@ -117,35 +118,54 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
     Findings invalid = new Findings();
     Optional<CreationRequest> valid = CreationRequest.of(given, invalid);
     if (valid.isEmpty()) {
-      return unlessPreview(call.who, given.getPreview(), invalid, List.of())
+      return unlessPreview(
+              given.getPreview(), invalid, () -> CompletableFuture.completedStage(null))
           .thenApply(done -> ApplicationCreateResponse.newBuilder().addAllFindings(invalid.all()));
     }
-    return readWithMembers(
-            call,
-            (store, members) ->
-                new Creation(context, valid.get().orRecordedUses(store), call.caller())
-                    .plan(store, members))
-        .thenCompose(
-            creation ->
-                steps
-                    .run(call.who, creation.checks())
-                    .thenCompose(
-                        checked ->
-                            unlessPreview(
-                                call.who,
-                                given.getPreview(),
-                                creation.findings(),
-                                creation.steps()))
-                    .thenApply(done -> creation.response()));
+    return planCreation(call.who, call.memory, valid.get())
+        .thenCompose(creation -> create(call.who, valid.get(), creation, CREATION_ATTEMPTS_MAX));
   }
 
-  private CompletionStage<?> unlessPreview(
-      Requester who, boolean preview, Findings findings, List<ApplicationStep> planned) {
+  private CompletionStage<Creation> planCreation(
+      Requester who, Optional<ResponseMemory> memory, CreationRequest request) {
+    return readWithMembers(
+        new Call(who, memory),
+        (store, members) ->
+            new Creation(context, request.orRecordedUses(store), who.caller())
+                .plan(store, members));
+  }
+
+  private CompletionStage<ApplicationCreateResponse.Builder> create(
+      Requester who, CreationRequest request, Creation creation, int attemptsLeft) {
+    return steps
+        .run(who, creation.checks())
+        .thenCompose(
+            checked ->
+                unlessPreview(
+                    request.given().getPreview(),
+                    creation.findings(),
+                    () -> creation.run(steps, who)))
+        .thenApply(done -> creation.response())
+        .exceptionallyCompose(
+            failure ->
+                attemptsLeft > 1 && Steps.is(failure, EtcdError.APPLICATION_CONFLICT)
+                    ? steps
+                        .run(who, current -> planCreation(current, Optional.empty(), request))
+                        .thenCompose(
+                            again ->
+                                again.continues(creation)
+                                    ? create(who, request, again, attemptsLeft - 1)
+                                    : CompletableFuture.failedStage(failure))
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private static CompletionStage<?> unlessPreview(
+      boolean preview, Findings findings, Supplier<CompletionStage<?>> writes) {
     if (preview) {
       return CompletableFuture.completedStage(null);
     }
     findings.requireNone();
-    return steps.run(who, planned);
+    return writes.get();
   }
 
   @Override
@@ -241,7 +261,8 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
     if (!isValid(keys) || keys.isShared()) {
       Findings invalid = new Findings();
       refuse(keys, invalid);
-      return unlessPreview(call.who, request.getPreview(), invalid, List.of())
+      return unlessPreview(
+              request.getPreview(), invalid, () -> CompletableFuture.completedStage(null))
           .thenApply(done -> ApplicationDeleteResponse.newBuilder().addAllFindings(invalid.all()));
     }
     String given = call.who.annotation().message();
@@ -256,13 +277,12 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
             call,
             store -> {
               context.member().applier().auth().checkRoot(call.caller());
-              return Deletion.plan(
-                  context,
-                  new ApplicationDeletion(store, call.caller(), keys, request.getKeepRevisions()));
+              return Deletion.plan(context, new ApplicationDeletion(store, call.caller(), keys));
             })
         .thenCompose(
             deletion ->
-                unlessPreview(who, request.getPreview(), deletion.findings(), deletion.steps(steps))
+                unlessPreview(
+                        request.getPreview(), deletion.findings(), () -> deletion.run(steps, who))
                     .thenApply(done -> deletion.response()));
   }
 
@@ -394,7 +414,7 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
         .useCases()
         .extensions()
         .get(DraftService.class)
-        .create(call.who, proposal)
+        .create(call.who.fenced(planned.body().fence()), proposal)
         .thenApply(
             created ->
                 planned.map(

@@ -5,12 +5,11 @@ import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
-import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Fence;
 import io.holdfast.server.error.Causes;
-import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StatusCode;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.ApplicationGrant;
@@ -19,17 +18,21 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationStep;
 import io.holdfast.server.member.usecase.CreationRecord;
 import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.member.usecase.Lifecycle;
 import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.UnmaskedKeys;
 import io.holdfast.server.service.ClusterMember;
 import io.holdfast.server.service.EncryptionService;
+import io.holdfast.server.service.Exemption;
+import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -47,6 +50,15 @@ final class Creation {
   private final ApplicationCreateResponse.Builder response = ApplicationCreateResponse.newBuilder();
   private final List<ApplicationStep> checks = new ArrayList<>();
   private final List<ApplicationStep> steps = new ArrayList<>();
+
+  /** The puts of the first transaction, which marks the creation as unfinished. */
+  private final List<Command.Put> first = new ArrayList<>();
+
+  private Fence generation = Fence.NONE;
+  private Fence fence = Fence.NONE;
+
+  /** Whether an earlier request has begun the creation, and none has completed it. */
+  private boolean resumed;
 
   Creation(FeatureContext context, CreationRequest request, Caller caller) {
     this.context = context;
@@ -67,12 +79,7 @@ final class Creation {
     boolean hasValues = hasKeys && anyKey(store, key -> !key.endsWith("/"));
     Optional<CreationRecord> recorded = recordOf(store);
     response.setExisted(hasKeys || recorded.isPresent()).setAuthenticated(auth.isEnabled());
-    if (exists(store, Deletion.markerOf(keys))) {
-      findings.refuse(
-          Kind.CONFLICT,
-          "a deletion of " + keys.application() + " is in progress, or was interrupted",
-          "Wait for it to end, or repeat it.");
-    }
+    Deletion.refuseWhileUnfinished(store, keys, findings);
     checkConflicts(auth, rules, hasValues);
     warnOfMisspelling(store);
     new Settings(
@@ -92,44 +99,58 @@ final class Creation {
     if (!request.given().getSkipEncryption()) {
       encrypt(store, hasValues);
     }
-    if (auth.isRoot(caller)) {
-      record(recorded);
+    List<ApplicationStep> layers = new ArrayList<>();
+    request.layout().layers().forEach(layer -> createLayer(store, layer, rules, layers));
+    if (request.rules().isEmpty()) {
+      steps.addAll(layers);
+      layers.clear();
     }
-    request.layout().layers().forEach(layer -> createLayer(store, layer, rules));
     useSharedLayers(store, rules, hasValues);
     if (auth.isEnabled()) {
-      grantAccess(store, auth, rules);
+      grantAccess(store, auth, rules, layers);
     } else if (!request.given().getSkipRoles()) {
       findings.warn("no roles are created, because authentication is disabled");
     }
-    if (!steps.isEmpty()) {
-      steps.add(who -> verify(who.caller(), members));
+    generation = Lifecycle.untilDeleted(store, keys);
+    fence = generation;
+    if (auth.isRoot(caller)) {
+      record(store, recorded);
     }
     return this;
   }
 
   /**
-   * Verifies after all writes that nothing of the application is missing. A concurrent deletion may
-   * have removed what was just created, or may be about to.
+   * Makes the planned writes. Requests for the same creation share its marker key, so all of them
+   * stop when one has completed it.
    */
-  private CompletionStage<?> verify(Caller current, List<ClusterMember> members) {
-    return context
-        .replica()
-        .clientWork()
-        .run(
-            current,
-            () -> false,
-            store -> {
-              Creation again = new Creation(context, request, current).plan(store, members);
-              if (again.response.getPartsCount() > 0 || exists(store, Deletion.markerOf(keys))) {
-                throw new StoreException(
-                    EtcdError.APPLICATION_CONFLICT,
-                    "another request has deleted parts of "
-                        + keys.application()
-                        + "; repeat the creation when it has ended");
-              }
-              return again;
-            });
+  CompletionStage<?> run(Steps runner, Requester who) {
+    CompletionStage<Fence> begun =
+        first.isEmpty()
+            ? CompletableFuture.completedStage(fence)
+            : runner.run(who.fenced(fence), this::begin);
+    List<ApplicationStep> all = new ArrayList<>(steps);
+    if (resumed || !first.isEmpty()) {
+      all.add(
+          ApplicationStep.deleting(
+              context.useCases().keyValues(),
+              List.of(KeyRange.single(Lifecycle.creationOf(keys)))));
+    }
+    return begun.thenCompose(own -> runner.run(who.fenced(own), all));
+  }
+
+  private CompletionStage<Fence> begin(Requester who) {
+    List<Key> written = first.stream().map(Command.Put::key).toList();
+    return Steps.write(context, who, List.of(), List.copyOf(first))
+        .thenApply(done -> fence.after(written, done.revision()));
+  }
+
+  /**
+   * Whether this plan may replace one that a concurrent creation has superseded. It may not once
+   * that creation is complete, because what is missing then may have been removed on purpose.
+   */
+  boolean continues(Creation superseded) {
+    return generation.equals(superseded.generation)
+        && (resumed || (first.isEmpty() && steps.isEmpty()));
   }
 
   /**
@@ -150,7 +171,7 @@ final class Creation {
 
   /**
    * Builds the response. Call it once, after {@link #checks} and, unless this is a preview, {@link
-   * #steps} have run.
+   * #run} have completed.
    */
   ApplicationCreateResponse.Builder response() {
     return response
@@ -257,7 +278,7 @@ final class Creation {
     // secret. For a new application, write the marker key that turns this off, so that only its
     // secrets are masked. An existing application keeps its setting.
     if (!response.getExisted() && !exists(store, Key.of(UnmaskedKeys.ALL))) {
-      steps.add(createKey(Key.of(UnmaskedKeys.of(keys.target()))));
+      first.add(Command.Put.of(Key.of(UnmaskedKeys.of(keys.target())), new byte[0]));
     }
   }
 
@@ -282,12 +303,22 @@ final class Creation {
     return found.stream().findFirst();
   }
 
-  private void record(Optional<CreationRecord> recorded) {
+  /**
+   * Plans the first transaction. It writes the record even if that stays the same, because the
+   * record's revision tells this creation from earlier ones.
+   */
+  private void record(StoreView store, Optional<CreationRecord> recorded) {
+    Key marker = Lifecycle.creationOf(keys);
+    resumed = exists(store, marker);
+    fence = fence.and(Lifecycle.untilChanged(store, List.of(marker, CreationRecord.keyOf(keys))));
     Set<String> profiles = new LinkedHashSet<>();
     recorded.ifPresent(one -> profiles.addAll(one.profiles()));
-    if (profiles.addAll(request.layout().allProfiles()) || recorded.isEmpty()) {
+    if (profiles.addAll(request.layout().allProfiles())
+        || recorded.isEmpty()
+        || (!resumed && !steps.isEmpty())) {
       byte[] value = new CreationRecord(List.copyOf(profiles)).encode();
-      steps.add(write(List.of(), Command.Put.of(CreationRecord.keyOf(keys), value)));
+      first.add(Command.Put.of(CreationRecord.keyOf(keys), value));
+      first.add(Command.Put.of(marker, new byte[0]));
     }
   }
 
@@ -324,35 +355,40 @@ final class Creation {
    * Creates a layer as an empty key that ends with a slash. That key shows the layer in the
    * console, and is not a property.
    */
-  private void createLayer(StoreView store, String layer, List<DraftService.Rule> rules) {
+  private void createLayer(
+      StoreView store, String layer, List<DraftService.Rule> rules, List<ApplicationStep> layers) {
     if (exists(store, Key.of(layer))) {
       return;
     }
     if (rules.stream()
+        .filter(rule -> !request.rules().contains(rule))
         .map(DraftService.Rule::prefix)
         .anyMatch(prefix -> layer.startsWith(prefix) || keys.target().startsWith(prefix))) {
       response.addNotes(
           "An approval rule covers " + layer + ", so it has no key until it has a value.");
     } else {
-      add("layer " + layer, createKey(Key.of(layer)));
+      response.addParts("layer " + layer);
+      // The request's own approval rules are stored by then. They protect values, and this is none.
+      Set<Exemption> exempt = request.rules().isEmpty() ? Set.of() : Set.of(Exemption.APPROVED);
+      layers.add(who -> createKey(who.with(exempt), Key.of(layer)));
     }
   }
 
-  private ApplicationStep createKey(Key key) {
+  private CompletionStage<?> createKey(Requester who, Key key) {
     Compare missing =
         Compare.number(KeyRange.single(key), Compare.Target.CREATE, Compare.Relation.EQUAL, 0);
-    return write(List.of(missing), Command.Put.of(key, new byte[0]));
-  }
-
-  private ApplicationStep write(List<Compare> conditions, Operation operation) {
-    return ApplicationStep.writing(context.useCases().keyValues(), conditions, List.of(operation));
+    return Steps.write(context, who, List.of(missing), List.of(Command.Put.of(key, new byte[0])));
   }
 
   /**
-   * Adds roles, approval rules and users, in that order: a rule needs its roles, and must exist
-   * before the users that it restricts.
+   * Adds roles, approval rules, layers and users, in that order: a rule needs its roles, and must
+   * exist before the layers that it protects and the users that it restricts.
    */
-  private void grantAccess(StoreView store, AuthState auth, List<DraftService.Rule> existing) {
+  private void grantAccess(
+      StoreView store,
+      AuthState auth,
+      List<DraftService.Rule> existing,
+      List<ApplicationStep> layers) {
     AccessCreation access = new AccessCreation(context, request, auth, this);
     if (!request.given().getSkipRoles()) {
       access.addRoles();
@@ -365,6 +401,7 @@ final class Creation {
       }
       note("Changes under " + rule.prefix() + " need approval.");
     }
+    steps.addAll(layers);
     if (!request.given().getSkipRoles()) {
       request.layout().profiles().forEach(profile -> access.addUsers(store, profile));
     }

@@ -5,8 +5,10 @@ import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.CommandResult;
+import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
-import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Fence;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.FeatureContext;
@@ -17,23 +19,20 @@ import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.ApplicationStep;
 import io.holdfast.server.member.usecase.CreationRecord;
 import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.member.usecase.Lifecycle;
 import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.reserved.RecordKeys;
 import io.holdfast.server.reserved.UnmaskedKeys;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Extensions;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.Requester;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -44,24 +43,14 @@ import java.util.stream.Stream;
  * Plans the deletion of an application: of its keys, roles and users, and of what the server's
  * other features keep about it, such as drafts and history.
  *
- * <p>While the deletion runs, a key in the store marks it as in progress. That key makes a
- * concurrent creation fail, and lets an interrupted deletion be repeated.
+ * <p>While the deletion is unfinished, a key in the store marks it. That key blocks the name, and
+ * lets an interrupted deletion be repeated.
  *
+ * @param fence holds until another deletion of the application begins or ends
  * @param parts collects the steps of the deletion
  * @param findings collects the errors and warnings for the response
  */
-record Deletion(FeatureContext context, ApplicationDeletion parts, Findings findings) {
-  private static final String MARKERS = RecordKeys.FOLDER + "deletions/";
-
-  /**
-   * Returns the key that marks an application's deletion as in progress. The application's folder
-   * is URL-encoded in it, because a key that contains {@code /config/shop/} would be taken for
-   * configuration.
-   */
-  static Key markerOf(ApplicationKeys keys) {
-    return Key.of(MARKERS + URLEncoder.encode(keys.target(), StandardCharsets.UTF_8));
-  }
-
+record Deletion(FeatureContext context, Fence fence, ApplicationDeletion parts, Findings findings) {
   /**
    * Plans the deletion of an application, without writing anything. Must run in a {@code
    * ClientWork} task, which limits its memory and CPU time.
@@ -76,7 +65,11 @@ record Deletion(FeatureContext context, ApplicationDeletion parts, Findings find
             .filter(rule -> rule.concerns(keys))
             .toList();
     boolean recorded =
-        Stream.of(CreationRecord.keyOf(keys), markerOf(keys), NamedLayers.keyOf(keys))
+        Stream.of(
+                CreationRecord.keyOf(keys),
+                Lifecycle.creationOf(keys),
+                Lifecycle.deletionOf(keys),
+                NamedLayers.keyOf(keys))
             .anyMatch(key -> Creation.exists(parts.store(), key));
     addKeys(parts, store, rules);
     addCoordination(parts, store);
@@ -109,65 +102,90 @@ record Deletion(FeatureContext context, ApplicationDeletion parts, Findings find
       findings.refuse(
           Kind.IN_USE, keys.application() + " has a rollout in progress", "Abort it first.");
     }
-    return new Deletion(context, parts, findings);
+    return new Deletion(context, Lifecycle.untilDeleted(parts.store(), keys), parts, findings);
   }
 
-  /**
-   * Returns the writes that delete the application, in order. Once the key that marks the deletion
-   * as in progress is written, the rest is planned again, to include what a concurrent creation has
-   * added.
-   */
-  List<ApplicationStep> steps(Steps runner) {
-    ApplicationKeys keys = parts.application();
-    KeyValueService store = context.useCases().keyValues();
-    List<ApplicationStep> steps = new ArrayList<>(parts.steps(Stage.APPROVED_VALUES));
-    List<Operation> mark = List.of(Command.Put.of(markerOf(keys), new byte[0]));
-    // Go on without the marker key if the store is full, because deleting an application is a way
-    // to free space.
-    steps.add(ApplicationStep.writing(store, List.of(), mark).doneIf(EtcdError.NO_SPACE));
-    steps.add(
-        who ->
-            context
-                .replica()
-                .clientWork()
-                .run(who.caller(), () -> false, view -> planAgain(view, who.caller()))
-                .thenCompose(
-                    current ->
-                        current.isEmpty()
-                            ? giveUp(who)
-                            : runner
-                                .run(who, current.get().steps())
-                                .thenRun(() -> current.get().warnings().forEach(parts::warn))));
-    steps.add(
-        ApplicationStep.deleting(
-            store,
-            List.of(KeyRange.single(CreationRecord.keyOf(keys)), KeyRange.single(markerOf(keys)))));
-    return steps;
+  /** Adds a refusal if a deletion of the application is unfinished. */
+  static void refuseWhileUnfinished(StoreView store, ApplicationKeys keys, Findings findings) {
+    if (Creation.exists(store, Lifecycle.deletionOf(keys))) {
+      reportUnfinished(keys, true, findings);
+    }
   }
 
-  /**
-   * Plans the deletion again after its in-progress marker key was written. Returns empty if another
-   * application has meanwhile begun to use this one as a shared layer.
-   */
-  private Optional<ApplicationDeletion> planAgain(StoreView view, Caller caller) {
-    ApplicationKeys keys = parts.application();
-    return new NamedLayers(view).resolve(keys).used()
-        ? Optional.empty()
-        : Optional.of(
-            plan(context, new ApplicationDeletion(view, caller, keys, parts.keepRevisions()))
-                .parts);
+  static void reportUnfinished(ApplicationKeys keys, boolean refusal, Findings findings) {
+    findings.add(
+        Kind.CONFLICT,
+        refusal,
+        "a deletion of " + keys.application() + " is in progress, or was interrupted",
+        "To complete it, have root run holdfast application delete "
+            + keys.application()
+            + LayerAccess.prefixOption(keys)
+            + " --yes.");
   }
 
-  private CompletionStage<Void> giveUp(Requester who) {
-    return ApplicationStep.deleting(
-            context.useCases().keyValues(), List.of(KeyRange.single(markerOf(parts.application()))))
-        .run(who)
-        .thenRun(
-            () -> {
-              throw new StoreException(
-                  EtcdError.APPLICATION_CONFLICT,
-                  "another application has begun to use it as a shared layer; remove it from that list, and repeat the deletion");
+  /** Deletes the application, and supersedes all earlier operations on it. */
+  CompletionStage<?> run(Steps steps, Requester requester) {
+    Requester who = requester.with(Exemption.OF_DELETION);
+    Requester planned = who.fenced(fence);
+    return steps
+        .run(planned, parts.steps(Stage.APPROVAL))
+        .thenCompose(approved -> steps.run(planned, this::begin))
+        .thenCompose(
+            own -> {
+              Requester owner = who.fenced(own);
+              return steps
+                  .run(owner, this::planAgain)
+                  .thenCompose(
+                      current ->
+                          steps
+                              .run(owner, current.steps())
+                              .thenRun(() -> current.warnings().forEach(parts::warn)))
+                  .thenCompose(deleted -> steps.run(owner, this::finish));
             });
+  }
+
+  /** Marks the deletion as unfinished, and returns the fence of its remaining steps. */
+  private CompletionStage<Fence> begin(Requester who) {
+    ApplicationKeys keys = parts.application();
+    List<Key> marks = List.of(Lifecycle.deletionOf(keys), Lifecycle.generationOf(keys));
+    Compare unused =
+        Compare.number(NamedLayers.usersOf(keys), Compare.Target.CREATE, Compare.Relation.EQUAL, 0);
+    return Steps.write(
+            context,
+            who,
+            List.of(unused),
+            marks.stream().<Operation>map(key -> Command.Put.of(key, new byte[0])).toList())
+        .thenApply(
+            done -> {
+              if (!done.succeeded()) {
+                throw new StoreException(
+                    EtcdError.APPLICATION_CONFLICT,
+                    "another application has begun to use it as a shared layer; remove it from that list, and repeat the deletion");
+              }
+              return fence.after(marks, done.revision());
+            });
+  }
+
+  /** Plans the deletion again, to include what other requests have added before it began. */
+  private CompletionStage<ApplicationDeletion> planAgain(Requester who) {
+    return context
+        .replica()
+        .clientWork()
+        .run(
+            who.caller(),
+            () -> false,
+            view ->
+                plan(context, new ApplicationDeletion(view, who.caller(), parts.application()))
+                    .parts);
+  }
+
+  private CompletionStage<CommandResult.Txn> finish(Requester who) {
+    ApplicationKeys keys = parts.application();
+    List<Operation> writes = new ArrayList<>();
+    Stream.of(CreationRecord.keyOf(keys), Lifecycle.creationOf(keys), Lifecycle.deletionOf(keys))
+        .forEach(key -> writes.add(new Command.DeleteRange(KeyRange.single(key), false)));
+    writes.add(Command.Put.of(Lifecycle.generationOf(keys), new byte[0]));
+    return Steps.write(context, who, List.of(), writes);
   }
 
   /**
@@ -254,12 +272,7 @@ record Deletion(FeatureContext context, ApplicationDeletion parts, Findings find
   ApplicationDeleteResponse.Builder response() {
     ApplicationDeleteResponse.Builder response = ApplicationDeleteResponse.newBuilder();
     if (findings.all().stream().noneMatch(one -> one.getKind() == Kind.NOT_FOUND)) {
-      response
-          .addAllParts(parts.descriptions())
-          .addParts(
-              parts.keepRevisions()
-                  ? "history"
-                  : "history, and the earlier revisions of all keys in the store");
+      response.addAllParts(parts.descriptions()).addParts("history");
       parts.warnings().stream().distinct().forEach(findings::warn);
     }
     return response.addAllFindings(findings.all());

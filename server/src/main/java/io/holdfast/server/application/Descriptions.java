@@ -1,6 +1,7 @@
 package io.holdfast.server.application;
 
 import io.holdfast.api.holdfastpb.ApplicationDescribeResponse;
+import io.holdfast.api.holdfastpb.ApplicationFinding;
 import io.holdfast.api.holdfastpb.ApplicationInfo;
 import io.holdfast.api.holdfastpb.ApplicationListResponse;
 import io.holdfast.api.holdfastpb.InstanceCredentials;
@@ -18,6 +19,7 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.ApplicationDirectory.Origin;
 import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.member.usecase.Lifecycle;
 import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.ClusterMember;
@@ -145,6 +147,9 @@ final class Descriptions {
         .of(members)
         .ifPresent(response::setSettings);
     Findings findings = new Findings();
+    if (mayReadSome(keys) && warnOfUnfinished(keys, findings)) {
+      response.setExists(true);
+    }
     new LayerChecks(context, store, caller, findings).warn(resolved);
     new NamedLayers(store)
         .recordOf(keys)
@@ -157,6 +162,23 @@ final class Descriptions {
                     .addAllSharedLayers(one.uses())
                     .setAuthor(one.author()));
     return response.addAllFindings(findings.all());
+  }
+
+  /** Warns of an unfinished deletion or creation, and returns whether there is one. */
+  private boolean warnOfUnfinished(ApplicationKeys keys, Findings findings) {
+    if (Creation.exists(store, Lifecycle.deletionOf(keys))) {
+      Deletion.reportUnfinished(keys, false, findings);
+      return true;
+    }
+    boolean unfinished = Creation.exists(store, Lifecycle.creationOf(keys));
+    if (unfinished) {
+      findings.add(
+          ApplicationFinding.Kind.CONFLICT,
+          false,
+          "the creation of " + keys.application() + " is in progress, or was interrupted",
+          "To complete it, have root repeat holdfast application create with the same options.");
+    }
+    return unfinished;
   }
 
   /**

@@ -218,6 +218,11 @@ record LayerAccess(FeatureContext context, ApplicationKeys application, Applicat
         + layer.application()
         + " "
         + application.application()
-        + (layer.root().equals(Layer.DEFAULT_ROOT) ? "" : " --prefix '" + layer.root() + "'");
+        + prefixOption(layer);
+  }
+
+  /** Returns the option that a command needs to find an application; empty for the default. */
+  static String prefixOption(ApplicationKeys keys) {
+    return keys.root().equals(Layer.DEFAULT_ROOT) ? "" : " --prefix '" + keys.root() + "'";
   }
 }

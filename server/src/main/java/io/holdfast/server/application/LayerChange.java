@@ -4,6 +4,7 @@ import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.auth.Fence;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.FeatureContext;
@@ -11,19 +12,17 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationStep;
 import io.holdfast.server.member.usecase.CreationRecord;
 import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.KeySearch;
 import io.holdfast.server.member.usecase.LayerRecord;
+import io.holdfast.server.member.usecase.Lifecycle;
 import io.holdfast.server.member.usecase.ListChange;
 import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -45,6 +44,11 @@ final class LayerChange {
   private final List<Compare> conditions = new ArrayList<>();
   private final List<Operation> writes = new ArrayList<>();
 
+  /** The writes that record a grant before it is made, so that a deletion can always revoke it. */
+  private final List<Operation> grants = new ArrayList<>();
+
+  private Fence fence;
+
   /** A planned update of the shared layers, and the API response that describes it. */
   record Planned<T>(LayerChange change, T response) {}
 
@@ -56,8 +60,9 @@ final class LayerChange {
     this.context = context;
     this.store = store;
     this.application = application;
-    unlessChanged(NamedLayers.keyOf(application));
-    unlessChanged(Deletion.markerOf(application));
+    this.fence =
+        Lifecycle.untilDeleted(store, application)
+            .and(Lifecycle.untilChanged(store, List.of(NamedLayers.keyOf(application))));
   }
 
   Findings findings() {
@@ -70,10 +75,7 @@ final class LayerChange {
   }
 
   private void unlessChanged(Key key) {
-    long revision =
-        KeySearch.first(store, KeyRange.single(key), false, any -> true)
-            .map(KeyValue::modRevision)
-            .orElse(0L);
+    long revision = Lifecycle.modRevision(store, key);
     conditions.add(
         Compare.number(KeyRange.single(key), Compare.Target.MOD, Compare.Relation.EQUAL, revision));
   }
@@ -84,14 +86,15 @@ final class LayerChange {
    * if a concurrent change would result in one shared layer using another, which is not allowed.
    */
   void adding(ApplicationKeys layer) {
-    Stream.of(NamedLayers.keyOf(layer), Deletion.markerOf(layer), CreationRecord.keyOf(layer))
+    Stream.of(NamedLayers.keyOf(layer), Lifecycle.deletionOf(layer), CreationRecord.keyOf(layer))
         .forEach(this::unlessChanged);
     conditions.add(
         Compare.number(
             NamedLayers.usersOf(application), Compare.Target.CREATE, Compare.Relation.EQUAL, 0));
   }
 
-  void changeRoles(List<String> descriptions, List<ApplicationStep> steps) {
+  void changeRoles(ApplicationKeys layer, List<String> descriptions, List<ApplicationStep> steps) {
+    fence = fence.and(Lifecycle.untilDeleted(store, layer));
     parts.addAll(descriptions);
     roles.addAll(steps);
   }
@@ -104,7 +107,12 @@ final class LayerChange {
           "Revoke those that it does not use, with holdfast application share --revoke.");
     }
     NamedLayers records = new NamedLayers(store);
-    if (!next.equals(records.recordOf(application))) {
+    LayerRecord present = records.recordOf(application);
+    LayerRecord granting = roles.isEmpty() ? present : present.granting(next.granted());
+    if (!granting.equals(present)) {
+      grants.addAll(records.replacing(application, granting));
+    }
+    if (!next.equals(granting)) {
       writes.addAll(records.replacing(application, next));
     }
   }
@@ -116,7 +124,8 @@ final class LayerChange {
 
   /**
    * Plans an update of an application's shared layers and, unless it is a preview, applies it. If a
-   * concurrent request has changed the state in between, it plans again.
+   * rollout, a rule or a layer has changed in between, it plans again. It fails if another request
+   * has changed the application's own record, unless that leaves nothing to do.
    *
    * @param planner computes the update in a {@code ClientWork} task
    */
@@ -125,7 +134,26 @@ final class LayerChange {
       Requester who,
       boolean preview,
       Function<StoreView, Planned<T>> planner) {
-    return attempt(context, who, preview, planner, ATTEMPTS_MAX);
+    return attempt(context, who, preview, planner, ATTEMPTS_MAX)
+        .exceptionallyCompose(
+            failure ->
+                Steps.is(failure, EtcdError.APPLICATION_CONFLICT)
+                    ? plan(context, who, planner)
+                        .thenCompose(
+                            again ->
+                                again.change.isDone()
+                                    ? CompletableFuture.completedStage(again.response)
+                                    : CompletableFuture.failedStage(failure))
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private boolean isDone() {
+    return !findings.hasRefusal() && roles.isEmpty() && writes.isEmpty();
+  }
+
+  private static <T> CompletionStage<Planned<T>> plan(
+      FeatureContext context, Requester who, Function<StoreView, Planned<T>> planner) {
+    return context.replica().clientWork().run(who.caller(), () -> false, planner);
   }
 
   private static <T> CompletionStage<T> attempt(
@@ -139,10 +167,7 @@ final class LayerChange {
           EtcdError.APPLICATION_CONFLICT,
           "other requests keep changing its shared layers or rollouts; repeat the request");
     }
-    return context
-        .replica()
-        .clientWork()
-        .run(who.caller(), () -> false, planner)
+    return plan(context, who, planner)
         .thenCompose(
             planned ->
                 (preview ? CompletableFuture.completedStage(true) : planned.change.make(who))
@@ -150,21 +175,45 @@ final class LayerChange {
                         done ->
                             done
                                 ? CompletableFuture.completedStage(planned.response)
-                                : attempt(context, who, false, planner, attemptsLeft - 1)));
+                                : attempt(
+                                    context,
+                                    who.fenced(planned.change.fence),
+                                    false,
+                                    planner,
+                                    attemptsLeft - 1)));
   }
 
+  /** Makes the update, and returns false if it must be planned again. */
   private CompletionStage<Boolean> make(Requester who) {
     findings.requireNone();
-    AtomicBoolean written = new AtomicBoolean(true);
-    List<ApplicationStep> steps = new ArrayList<>(roles);
-    if (!writes.isEmpty()) {
-      DraftService drafts = context.useCases().extensions().get(DraftService.class);
-      steps.add(
-          current ->
-              drafts
-                  .writeUses(current, application.root(), store.revision(), conditions, writes)
-                  .thenAccept(written::set));
+    fence = fence.and(who.fence());
+    Steps steps = new Steps(context.useCases().auth());
+    return write(steps, who, grants)
+        .thenCompose(
+            recorded ->
+                recorded
+                    ? steps
+                        .run(who.fenced(fence), roles)
+                        .thenCompose(done -> write(steps, who, writes))
+                    : CompletableFuture.completedStage(false));
+  }
+
+  private CompletionStage<Boolean> write(Steps steps, Requester who, List<Operation> operations) {
+    if (operations.isEmpty()) {
+      return CompletableFuture.completedStage(true);
     }
-    return new Steps(context.useCases().auth()).run(who, steps).thenApply(done -> written.get());
+    DraftService drafts = context.useCases().extensions().get(DraftService.class);
+    return steps
+        .run(
+            who.fenced(fence),
+            current ->
+                drafts.writeUses(
+                    current, application.root(), store.revision(), conditions, operations))
+        .thenApply(
+            revision -> {
+              revision.ifPresent(
+                  own -> fence = fence.after(List.of(NamedLayers.keyOf(application)), own));
+              return revision.isPresent();
+            });
   }
 }

@@ -10,6 +10,7 @@ import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.member.usecase.Lifecycle;
 import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.List;
@@ -57,7 +58,7 @@ final class LayerChecks {
   /** Whether the application or layer exists, is not being deleted, and the caller may read it. */
   boolean exists(ApplicationKeys application) {
     return directory.applications(application.root()).contains(application.application())
-        && !Creation.exists(store, Deletion.markerOf(application));
+        && !Creation.exists(store, Lifecycle.deletionOf(application));
   }
 
   /**

@@ -28,6 +28,7 @@ record LayerSharing(FeatureContext context, Requester who, LayerAccess access) {
     if (!access.mayBeGrantedBy(who.caller())) {
       throw EtcdError.PERMISSION_DENIED.asException();
     }
+    Deletion.refuseWhileUnfinished(store, access.application(), findings);
     LayerChecks.checkNames(access.application().using(List.of(layer.application())), findings);
     if (!findings.hasRefusal()) {
       if (!revoke && !new LayerChecks(context, store, who.caller(), findings).exists(layer)) {
@@ -44,7 +45,8 @@ record LayerSharing(FeatureContext context, Requester who, LayerAccess access) {
         revoke(store, change);
       } else {
         SortedMap<String, List<Permission>> missing = access.missing();
-        change.changeRoles(access.describe(missing.keySet(), who.caller()), access.grant(missing));
+        change.changeRoles(
+            access.layer(), access.describe(missing.keySet(), who.caller()), access.grant(missing));
         change.store(
             new NamedLayers(store)
                 .recordOf(access.application())
@@ -79,7 +81,8 @@ record LayerSharing(FeatureContext context, Requester who, LayerAccess access) {
       LayerChecks.refuseWhileRead(access.layer(), List.of(access.application()), change.findings());
     }
     SortedMap<String, List<Permission>> held = access.revocable(records);
-    change.changeRoles(access.describe(held.keySet(), who.caller()), access.revoke(held));
+    change.changeRoles(
+        access.layer(), access.describe(held.keySet(), who.caller()), access.revoke(held));
     change.store(record.revoking(layer));
   }
 }

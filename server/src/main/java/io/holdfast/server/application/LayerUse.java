@@ -120,7 +120,8 @@ final class LayerUse {
     LayerAccess access = new LayerAccess(context, after, layer);
     SortedMap<String, List<Permission>> missing = access.missing();
     if (missing.isEmpty() || access.mayBeGrantedBy(who.caller())) {
-      change.changeRoles(access.describe(missing.keySet(), who.caller()), access.grant(missing));
+      change.changeRoles(
+          layer, access.describe(missing.keySet(), who.caller()), access.grant(missing));
       record = record.granting(List.of(layer.application()));
     } else if (added) {
       findings.refuse(

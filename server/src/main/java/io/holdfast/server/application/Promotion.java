@@ -14,6 +14,7 @@ import io.holdfast.formats.keys.Literals;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
@@ -22,11 +23,13 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Fence;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.DraftService;
+import io.holdfast.server.member.usecase.Lifecycle;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.reserved.CompanionKey;
@@ -69,6 +72,8 @@ final class Promotion {
   private final StoreView store;
   private final AuthState auth;
   private final Caller caller;
+  private final Findings obstacles = new Findings();
+  private Fence fence = Fence.NONE;
   private final SecretService secrets;
   private final Map<Octets, StoredValue> stored = new HashMap<>();
   private final Map<Octets, Offer> offered = new TreeMap<>();
@@ -84,6 +89,10 @@ final class Promotion {
     this.store = store;
     this.auth = context.member().applier().auth();
     this.caller = caller;
+    for (ApplicationKeys owner : scope.applications()) {
+      fence = fence.and(Lifecycle.untilDeleted(store, owner));
+      Deletion.refuseWhileUnfinished(store, owner, obstacles);
+    }
     this.secrets = context.useCases().extensions().get(SecretService.class);
     String layer = scope.layers().prefixOf(scope.target()).orElse(scope.target());
     boolean mayRead =
@@ -421,5 +430,11 @@ final class Promotion {
 
   PromotionResponse.Builder response() {
     return response;
+  }
+
+  /** Returns the fence for creating the draft. Throws if an application is being deleted. */
+  Fence fence() {
+    obstacles.requireNone();
+    return fence;
   }
 }

@@ -14,6 +14,7 @@ import io.holdfast.server.input.CommaList;
 import io.holdfast.server.reserved.RecordKeys;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A validated request to copy (promote) values from one key prefix to another, such as from {@code
@@ -80,6 +81,14 @@ record PromotionScope(PromotionRequest request, String source, String target) {
 
   Optional<Layer> targetLayer() {
     return layerOf(target);
+  }
+
+  /** Returns the applications that own the source and the target. */
+  List<ApplicationKeys> applications() {
+    return Stream.of(source, target)
+        .flatMap(one -> layerOf(one).stream())
+        .map(Layer::owner)
+        .toList();
   }
 
   private Optional<Layer> layerOf(String folder) {

@@ -1,37 +1,66 @@
 package io.holdfast.server.application;
 
+import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.CommandResult;
+import io.holdfast.server.apply.Compare;
+import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.member.usecase.ApplicationStep;
 import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.Requester;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Runs the writes of a multi-write operation, such as creating an application, in order, and stops
  * at the first failure. They continue if the client disconnects, so that a timeout does not leave
- * the application half created.
+ * the application half created. {@link FenceCheck} stops them once the requester's fence no longer
+ * holds.
  */
 record Steps(AuthService auth) {
   private static final int ATTEMPTS_MAX = 10;
 
+  /** Runs a transaction through all write checks. */
+  static CompletionStage<CommandResult.Txn> write(
+      FeatureContext context, Requester who, List<Compare> conditions, List<Operation> operations) {
+    return context
+        .replica()
+        .commands()
+        .chain()
+        .submit(new WriteRequest(who, new Command.Txn(conditions, operations, List.of())))
+        .thenApply(done -> (CommandResult.Txn) done.body());
+  }
+
+  static boolean is(Throwable failure, EtcdError error) {
+    return Causes.unwrap(failure) instanceof StoreException refusal && refusal.error() == error;
+  }
+
   CompletionStage<?> run(Requester who, List<ApplicationStep> steps) {
     CompletionStage<?> done = CompletableFuture.completedStage(null);
     for (ApplicationStep step : steps) {
-      done = done.thenCompose(earlier -> attempt(who, step, ATTEMPTS_MAX));
+      done = done.thenCompose(earlier -> run(who, current -> step.run(current).thenRun(() -> {})));
     }
     return done;
+  }
+
+  /** Runs one step whose result the next ones need. */
+  <T> CompletionStage<T> run(Requester who, Function<Requester, CompletionStage<T>> step) {
+    return attempt(who, step, ATTEMPTS_MAX);
   }
 
   /**
    * Runs one write, and retries it if the auth revision is outdated. Each change of a user or role,
    * even by this operation, makes the store reject the writes in flight.
    */
-  private CompletionStage<Object> attempt(Requester who, ApplicationStep step, int attemptsLeft) {
+  private <T> CompletionStage<T> attempt(
+      Requester who, Function<Requester, CompletionStage<T>> step, int attemptsLeft) {
     Caller caller =
         who.caller() instanceof Caller.SignedIn known
             ? auth.renewed(known).orElseThrow(EtcdError.INVALID_AUTH_TOKEN::asException)
@@ -39,13 +68,10 @@ record Steps(AuthService auth) {
     Requester current =
         new Requester(caller, who.exemptions(), () -> false, caller, who.notes(), who.annotation());
     return CompletableFuture.completedStage(current)
-        .thenCompose(step::run)
-        .<Object>thenApply(result -> result)
+        .thenCompose(step)
         .exceptionallyCompose(
             failure ->
-                attemptsLeft > 1
-                        && Causes.unwrap(failure) instanceof StoreException refusal
-                        && refusal.error() == EtcdError.AUTH_REVISION_OLD
+                attemptsLeft > 1 && is(failure, EtcdError.AUTH_REVISION_OLD)
                     ? attempt(who, step, attemptsLeft - 1)
                     : CompletableFuture.failedStage(failure));
   }

@@ -146,7 +146,7 @@ final class AuditedCommands implements AppliedTrail {
   }
 
   private Origin origin(Caller caller, Command command) {
-    return caller.origin().equals(Origin.UNKNOWN)
+    return !caller.origin().isKnown()
         ? new Origin("", command.getClass().getSimpleName(), wallMillis.getAsLong())
         : caller.origin();
   }

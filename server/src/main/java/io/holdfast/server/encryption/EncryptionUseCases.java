@@ -119,17 +119,22 @@ public final class EncryptionUseCases {
     } catch (StoreException refusal) {
       return CompletableFuture.failedStage(refusal);
     }
+    boolean onlyRemoves = marked.isEmpty() && !unmarked.isEmpty();
+    String current = member.config().encryption().rules().keyId();
     CompletionStage<Response<Void>> change =
         firstKey()
             .thenCompose(
                 keyId ->
-                    knownToAll(keyId)
+                    // Removing a prefix must work while a member is down, unless it changes the
+                    // key.
+                    (onlyRemoves && keyId.equals(current)
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : knownToAll(keyId))
                         .thenCompose(
                             known ->
                                 changes.make(
                                     caller,
                                     new Command.EncryptionChange(marked, unmarked, keyId))));
-    boolean onlyRemoves = marked.isEmpty() && !unmarked.isEmpty();
     return onlyRemoves
         ? change
         : change.thenCompose(response -> inEffectEverywhere().thenApply(all -> response));

@@ -12,6 +12,7 @@ import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.usecase.ApplicationRecords;
+import io.holdfast.server.member.usecase.Lifecycle;
 import io.holdfast.server.mvcc.EarlierVersions;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
@@ -55,11 +56,31 @@ final class ApplicationPurge {
     this.features = context.useCases().extensions().all(ApplicationRecords.class);
   }
 
+  /** Runs the purge, which stops if the application is deleted meanwhile. */
+  static CompletionStage<Response<HistoryPurgeReport>> run(
+      FeatureContext context, Caller caller, Scope scope, boolean keepRevisions) {
+    return context
+        .replica()
+        .clientWork()
+        .run(caller, () -> false, store -> Lifecycle.untilDeleted(store, scope.keys()))
+        .thenApply(
+            fence ->
+                new ApplicationPurge(context, caller.from(caller.origin().fenced(fence)), scope))
+        .thenCompose(
+            purge ->
+                purge
+                    .removeHistory()
+                    .thenCompose(purge::findCompaction)
+                    .thenCompose(revision -> purge.compact(revision, keepRevisions))
+                    .thenCompose(compacted -> purge.awaitMembers()));
+  }
+
   /**
-   * Runs the purge. The undo log is emptied only after records such as rollouts are deleted,
-   * because a rollout that completes meanwhile writes to the undo log.
+   * Removes everything but the earlier revisions of the keys, and returns the revision at which it
+   * did. The undo log is emptied only after records such as rollouts are deleted, because a rollout
+   * that completes meanwhile writes to the undo log.
    */
-  CompletionStage<Response<HistoryPurgeReport>> run(boolean keepRevisions) {
+  CompletionStage<Long> removeHistory() {
     Command purge = purgeOf("");
     return commands
         .gate()
@@ -67,14 +88,15 @@ final class ApplicationPurge {
         .thenCompose(admitted -> removeRecords())
         .thenCompose(removed -> purgeFolders())
         .thenCompose(emptied -> commands.execute(caller, purge, result -> result.revision()))
-        .thenCompose(purged -> findCompaction(purged.body()))
-        .thenCompose(revision -> compact(revision, keepRevisions))
-        .thenCompose(
-            compacted ->
-                context
-                    .useCases()
-                    .others()
-                    .awaitApplied(member.applier().appliedIndex(), MEMBERS_WAIT.toNanos()))
+        .thenApply(Response::body);
+  }
+
+  /** Waits for the other members to apply the purge, and returns its report. */
+  CompletionStage<Response<HistoryPurgeReport>> awaitMembers() {
+    return context
+        .useCases()
+        .others()
+        .awaitApplied(member.applier().appliedIndex(), MEMBERS_WAIT.toNanos())
         .thenApply(behind -> new Response<>(member.header(), finish(behind)));
   }
 

@@ -13,9 +13,12 @@ record HistoryDeletion(FeatureContext context) implements ApplicationDeletion.Pa
     Scope scope = new Scope(application.root(), application.application(), Optional.empty());
     deletion.run(
         ApplicationDeletion.Stage.HISTORY,
-        who ->
-            new ApplicationPurge(context, who.caller(), scope)
-                .run(deletion.keepRevisions())
-                .thenAccept(report -> report.body().getRemainingList().forEach(deletion::warn)));
+        who -> {
+          ApplicationPurge purge = new ApplicationPurge(context, who.caller(), scope);
+          return purge
+              .removeHistory()
+              .thenCompose(revision -> purge.awaitMembers())
+              .thenAccept(report -> report.body().getRemainingList().forEach(deletion::warn));
+        });
   }
 }

@@ -112,8 +112,8 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
         observer,
         () -> {
           Scope scope = scope(request.getPrefix(), request.getApplication(), "");
-          return new ApplicationPurge(context, Credential.current().caller(), scope)
-              .run(request.getKeepRevisions());
+          return ApplicationPurge.run(
+              context, Credential.current().caller(), scope, request.getKeepRevisions());
         },
         (header, report) ->
             HistoryChangeResponse.newBuilder().setHeader(header).setPurge(report).build());

@@ -17,6 +17,7 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
+import io.holdfast.server.member.usecase.DeletedApplications;
 import io.holdfast.server.member.usecase.ListChange;
 import io.holdfast.server.member.usecase.ListHistory;
 import io.holdfast.server.mvcc.Key;
@@ -40,6 +41,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Reads, for one request, the history of the layers that its caller may read in full. */
 final class HistoryReader {
@@ -52,6 +54,7 @@ final class HistoryReader {
   private final boolean recording;
   private final AuthState auth;
   private final Caller caller;
+  private final DeletedApplications deleted;
   private final PlanService plans;
   private final ApplicationDirectory directory;
   private final Map<String, Long> hidden = new HashMap<>();
@@ -67,6 +70,7 @@ final class HistoryReader {
     this.recording = member.applier().members().featureLevel().includes(FeatureLevel.HISTORY);
     this.auth = member.applier().auth();
     this.caller = caller;
+    this.deleted = new DeletedApplications(context.member());
     this.plans = context.useCases().extensions().get(PlanService.class);
   }
 
@@ -323,16 +327,20 @@ final class HistoryReader {
         oldest = Math.max(oldest, floor);
       }
     }
+    long oldestStored =
+        Stream.concat(layers.stream(), Stream.of(scope.keys().target()))
+            .mapToLong(layer -> deleted.hiddenUntil(caller, KeyRange.prefix(layer), revision))
+            .reduce(versions.compactRevision(), Math::max);
     if (revision >= oldest && gap.isEmpty()) {
       return state;
-    } else if (revision >= versions.compactRevision()) {
+    } else if (revision >= oldestStored) {
       return stored(revision, scope, layers, all);
     }
     throw unavailable(
         revision >= oldest
             ? gap.orElseThrow()
             : "the oldest revision at which %s can be restored is %d"
-                .formatted(limiting, Math.min(oldest, versions.compactRevision())));
+                .formatted(limiting, Math.min(oldest, oldestStored)));
   }
 
   /**

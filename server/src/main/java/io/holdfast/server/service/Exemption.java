@@ -17,6 +17,7 @@ public enum Exemption {
   URGENT("a rollback must not wait behind the writes of clients"),
   RESERVE("a bad change must be undone even if the store is full"),
   START("starting instances have a part of the reserve, and cannot use up that of rollbacks"),
+  DELETION("deleting an application frees space, so its few records need no share of the reserve"),
   IMPLICIT_LEASE(
       "the lease belongs to a write that has been checked",
       WritePhase.RATE_LIMIT,
@@ -24,6 +25,9 @@ public enum Exemption {
   MAINTENANCE(
       "the cluster's own commands name no key, and must work when clients are refused",
       EnumSet.complementOf(EnumSet.of(WritePhase.APPROVED_EFFECTS)).toArray(WritePhase[]::new));
+
+  /** The exemptions with which a full store accepts the writes that delete an application. */
+  public static final ImmutableSet<Exemption> OF_DELETION = ImmutableSet.of(RESERVE, DELETION);
 
   private final String reason;
   private final ImmutableSet<WritePhase> skipped;

@@ -2,6 +2,7 @@ package io.holdfast.server.service;
 
 import com.google.common.collect.Sets;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Fence;
 import io.holdfast.server.undo.Annotation;
 import java.util.List;
 import java.util.Set;
@@ -66,6 +67,15 @@ public record Requester(
    */
   public Requester as(Caller other, Set<Exemption> granted) {
     return new Requester(other, granted, gone, viewer, notes, annotation, checkedProfiles);
+  }
+
+  public Fence fence() {
+    return caller.origin().fence();
+  }
+
+  /** Returns a copy whose writes are applied only while {@code other} holds. */
+  public Requester fenced(Fence other) {
+    return as(caller.from(caller.origin().fenced(other)), exemptions);
   }
 
   public Requester until(BooleanSupplier cancelled) {

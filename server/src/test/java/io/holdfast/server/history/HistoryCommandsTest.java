@@ -282,7 +282,7 @@ class HistoryCommandsTest {
         .create(
             Draft.of("kept", prefix + "orders/", "", KeyChange.delete(prefix + "orders,dev/size")));
     put("orders,dev/size", "3");
-    config("purge-history", "orders", dev).exits(ExitCodes.REFUSED);
+    config("purge-history", "orders", "--yes", dev).exits(ExitCodes.REFUSED);
     assertEquals(1, admin.rollouts().list(prefix + "orders/").size());
     config("rollback", "orders", "" + first, "--profile=dev", dev).exits(0).omits("host");
     assertEquals("1", read("dev").get("size"));

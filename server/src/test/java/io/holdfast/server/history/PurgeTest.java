@@ -362,6 +362,7 @@ class PurgeTest {
                 Stream.of(
                     "purge-history",
                     "orders",
+                    List.of(options).contains("--keep-revisions") ? "--prefix=config/" : "--yes",
                     "--endpoints=" + endpoint(),
                     "--dial-timeout=60s",
                     "--command-timeout=60s"),

@@ -3,12 +3,9 @@ package io.holdfast.server.member;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.holdfast.api.holdfastpb.ApplicationUseRequest;
-import io.holdfast.api.holdfastpb.ApplicationsGrpc;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.grpc.ClientApi;
 import io.holdfast.server.schema.SchemaStore;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -21,13 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(240)
 class SharedLayersClusterTest {
-  private static final ApplicationUseRequest USE =
-      ApplicationUseRequest.newBuilder()
-          .setPrefix("config/")
-          .setName("shop")
-          .addSharedLayers("kafka")
-          .build();
-
   @Test
   void aListHoldsOnEveryMember(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = TestCluster.start(directory, 31_945)) {
@@ -36,8 +26,8 @@ class SharedLayersClusterTest {
           0,
           new SchemaKey("config/shop/", SchemaKey.Kind.APPLICATION, "1").key(),
           SchemaStore.shop("", "'name':'size','type':'int'"));
-      try (ClientApi api = apiOf(cluster.member(0))) {
-        ApplicationsGrpc.newBlockingStub(api.channel()).use(USE);
+      try (ApplicationClient client = ApplicationClient.of(cluster.member(0))) {
+        client.use("shop", "kafka");
       }
       cluster.stopMember(1);
       cluster.startMember(1);
@@ -52,21 +42,5 @@ class SharedLayersClusterTest {
                 .error());
       }
     }
-  }
-
-  private static ClientApi apiOf(Member member) {
-    return new ClientApi(
-        new ClientApi.UseCases(
-            member.keyValues(),
-            member.leases(),
-            member.watches(),
-            member.cluster(),
-            member.maintenance(),
-            member.locks(),
-            member.elections(),
-            member.auth(),
-            member.extensions(),
-            member::health),
-        new ClientApi.Options(1 << 20, 200, member.memory()));
   }
 }

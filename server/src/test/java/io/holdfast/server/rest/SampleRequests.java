@@ -273,7 +273,7 @@ final class SampleRequests {
   /** Returns a request that deletes it. */
   private String applicationOfRoot() throws Exception {
     doors.byAddress("PUT", "/api/v1/keys/own/deleted/a", "", tokenOf("root"));
-    return "{\"prefix\":\"own/\",\"name\":\"deleted\",\"keepRevisions\":true}";
+    return "{\"prefix\":\"own/\",\"name\":\"deleted\"}";
   }
 
   private String newList() throws Exception {
@@ -312,7 +312,7 @@ final class SampleRequests {
     questions.put(
         "`POST /api/v1/shared-layers/share`",
         token -> doors.byAddress("POST", "/api/v1/shared-layers/share", newShare(), token));
-    String deletion = "/api/v1/application?prefix=own/&name=deleted&keepRevisions=true";
+    String deletion = "/api/v1/application?prefix=own/&name=deleted";
     questions.put(
         "`DELETE " + deletion + "`",
         token -> {

@@ -37,7 +37,12 @@ final class HubStream implements RevocableStream {
 
   @Override
   public void create(WatchRequest request) {
-    hub.create(this, request);
+    hub.create(this, request, 0);
+  }
+
+  @Override
+  public void createCompacted(WatchRequest request, long compactRevision) {
+    hub.create(this, request, compactRevision);
   }
 
   @Override

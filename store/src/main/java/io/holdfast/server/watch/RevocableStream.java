@@ -6,6 +6,9 @@ import java.util.function.Predicate;
 
 /** A stream as whoever stands guard over it sees it: what was admitted can be taken back. */
 public interface RevocableStream extends WatchStream {
+  /** Creates a watcher and cancels it at once, as if the store were compacted to a revision. */
+  void createCompacted(WatchRequest request, long compactRevision);
+
   /** Tells the sink that a watcher was not created, because its caller may not. */
   void forbid(EtcdError reason);
 

@@ -217,17 +217,17 @@ public final class WatchHub {
 
   // --- what streams do ----------------------------------------------------------------------
 
-  void create(HubStream stream, WatchRequest request) {
+  void create(HubStream stream, WatchRequest request, long oldestRevision) {
     locked(
         () -> {
           if (!stream.closed) {
-            createLocked(stream, request);
+            createLocked(stream, request, oldestRevision);
           }
         });
     catchUp.schedule();
   }
 
-  private void createLocked(HubStream stream, WatchRequest request) {
+  private void createLocked(HubStream stream, WatchRequest request, long oldestRevision) {
     // The store may be ahead of what has been handed out, but not of what clients may have seen.
     long current = store.currentRevision();
     if (request.startRevision() < 0) {
@@ -268,6 +268,9 @@ public final class WatchHub {
       slowWatcherCount++;
       stream.addUnsynced(watcher);
       enqueue(stream);
+    }
+    if (next < oldestRevision) {
+      cancelCompacted(watcher, oldestRevision);
     }
   }
 

@@ -134,10 +134,9 @@ final class ConfigHistoryCommand implements Callable<Integer> {
       footer = {
         "",
         "Examples:",
-        "  holdfast config purge-history shop",
+        "  holdfast config purge-history shop --yes",
         "",
         "Requires root. Removes the history, and the drafts and rollouts that are not in use.",
-        "Compacts the whole store up to the application's last change, if it has earlier versions.",
         "Then run 'holdfast defrag --erase' to remove the values from the members' files."
       })
   static final class Purge implements Callable<Integer> {
@@ -158,9 +157,23 @@ final class ConfigHistoryCommand implements Callable<Integer> {
         description = "Do not compact. Earlier versions of the keys stay readable.")
     private boolean keepRevisions;
 
+    @Option(
+        names = "--yes",
+        description =
+            "Compact the whole store up to the application's last change, if it has earlier versions.")
+    private boolean confirmed;
+
     @Override
     public Integer call() {
       String target = ProfileLayers.asFolder(prefix) + application + "/";
+      if (confirmed == keepRevisions) {
+        throw CommandFailure.usage(
+                confirmed
+                    ? "--yes and --keep-revisions exclude each other"
+                    : "a purge compacts the whole store, so all other keys lose their earlier revisions too",
+                confirmed ? "Leave one out." : "To accept that, repeat the command with --yes.")
+            .unchanged();
+      }
       return store.use(
           "purge",
           "the history of " + target,

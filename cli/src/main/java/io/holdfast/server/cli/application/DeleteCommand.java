@@ -47,11 +47,6 @@ final class DeleteCommand implements Callable<Integer> {
       description = "Delete it, instead of only listing what would be deleted.")
   private boolean confirmed;
 
-  @Option(
-      names = "--keep-revisions",
-      description = "Do not compact the store. Earlier versions of the keys stay readable.")
-  private boolean keepRevisions;
-
   @Override
   public Integer call() {
     Access access = store.access();
@@ -92,25 +87,20 @@ final class DeleteCommand implements Callable<Integer> {
     return ApplicationDeleteRequest.newBuilder()
         .setPrefix(root.prefix)
         .setName(name)
-        .setKeepRevisions(keepRevisions)
         .setPreview(preview)
         .build();
   }
 
-  /** Prints the list of things that the deletion removes. Its last item is the history. */
+  /** Prints the list of things that the deletion removes. */
   private void show(List<String> parts) {
     if (parts.isEmpty()) {
       return;
     }
-    List<String> lines = new ArrayList<>(parts);
-    if (!keepRevisions) {
-      lines.add(lines.remove(lines.size() - 1) + " unless you add --keep-revisions");
-    }
     String target = new ApplicationKeys(root.prefix, name).target();
     store.print(
         new CommandOutput(
-            ApplicationCalls.lines(lines),
-            JsonText.object("target", target, "parts", lines),
+            ApplicationCalls.lines(parts),
+            JsonText.object("target", target, "parts", parts),
             Optional.empty()));
   }
 }

@@ -96,7 +96,7 @@ class MarkersIT {
       assertUnencryptedTextIsFound();
 
       script(Transport.GRPC, PURGED).write("removal");
-      asRoot("config", "purge-history", PURGED);
+      asRoot("config", "purge-history", PURGED, "--yes");
       for (Transport transport : Transport.values()) {
         forbid("root's response", script(transport, PURGED).read("root"), of(PURGED));
       }

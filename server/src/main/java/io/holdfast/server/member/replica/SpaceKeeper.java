@@ -32,7 +32,7 @@ import java.util.function.Function;
  */
 public final class SpaceKeeper {
   /** How much the files may grow for each byte that is let in, at most. */
-  private static final int GROWTH_FACTOR_MAX = 4;
+  static final int GROWTH_FACTOR_MAX = 4;
 
   /** Room beyond which nobody can use the watermark up between two looks. */
   private static final long PLENTY_BYTES = 4L << 30;

@@ -30,6 +30,9 @@ final class SpaceReserve {
    */
   synchronized boolean take(WriteRequest write) {
     long cost = SpaceCost.bytes(write.command());
+    if (write.requester().has(Exemption.DELETION)) {
+      return cost < disk.usableBytes() / SpaceKeeper.GROWTH_FACTOR_MAX;
+    }
     Exemption part =
         Stream.of(Exemption.URGENT, Exemption.START)
             .filter(write.requester()::has)

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /**
  * The plan for deleting one application: a description of what it has in the store, and the
@@ -33,12 +34,16 @@ public final class ApplicationDeletion {
     void addTo(ApplicationDeletion deletion);
   }
 
-  /** The kinds of data of an application, in the order in which they are listed and deleted. */
+  /**
+   * The kinds of data of an application, in the order in which they are listed. They are deleted in
+   * the same order, after those in {@code FIRST}.
+   */
   public enum Stage {
-    /**
-     * The values that only an approved draft may delete. They come first, so that nothing else is
-     * deleted without that approval.
-     */
+    /** Obtains the approval to delete protected values. Without it, the deletion does not begin. */
+    APPROVAL,
+    /** The users of the application's instances. */
+    USERS,
+    /** The values that only an approved draft may delete. Its approver's role must still exist. */
     APPROVED_VALUES,
     APPROVAL_RULES,
     KEYS,
@@ -57,10 +62,13 @@ public final class ApplicationDeletion {
     ENCRYPTION
   }
 
+  /** Access ends before the data goes. A tenant must go before the role that owns it. */
+  private static final List<Stage> FIRST =
+      List.of(Stage.USERS, Stage.APPROVED_VALUES, Stage.TENANTS, Stage.ACCESS);
+
   private final StoreView store;
   private final Caller caller;
   private final ApplicationKeys application;
-  private final boolean keepRevisions;
   private final Map<Stage, List<String>> descriptions = new EnumMap<>(Stage.class);
   private final Map<Stage, List<ApplicationStep>> steps = new EnumMap<>(Stage.class);
   private final Set<String> rolesInUse = new HashSet<>();
@@ -68,12 +76,10 @@ public final class ApplicationDeletion {
   private long instances;
   private boolean rollingOut;
 
-  public ApplicationDeletion(
-      StoreView store, Caller caller, ApplicationKeys application, boolean keepRevisions) {
+  public ApplicationDeletion(StoreView store, Caller caller, ApplicationKeys application) {
     this.store = store;
     this.caller = caller;
     this.application = application;
-    this.keepRevisions = keepRevisions;
   }
 
   public StoreView store() {
@@ -86,13 +92,6 @@ public final class ApplicationDeletion {
 
   public ApplicationKeys application() {
     return application;
-  }
-
-  /**
-   * Whether the deletion skips compaction, so that the earlier versions of the keys stay readable.
-   */
-  public boolean keepRevisions() {
-    return keepRevisions;
   }
 
   /** Returns the keys under some prefixes, without their values and content types. */
@@ -165,8 +164,13 @@ public final class ApplicationDeletion {
     return descriptions.values().stream().flatMap(List::stream).toList();
   }
 
+  /** Returns the steps that follow the approval, in order. */
   public List<ApplicationStep> steps() {
-    return steps.values().stream().flatMap(List::stream).toList();
+    return Stream.concat(FIRST.stream(), Stream.of(Stage.values()))
+        .distinct()
+        .filter(stage -> stage != Stage.APPROVAL)
+        .flatMap(stage -> steps(stage).stream())
+        .toList();
   }
 
   public List<ApplicationStep> steps(Stage stage) {

@@ -8,7 +8,6 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.reserved.RecordKeys;
 import java.io.IOException;
-import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -46,13 +45,7 @@ public record CreationRecord(List<String> profiles) {
    * Returns the application of a record's key, or empty if {@link #keyOf} cannot produce that key.
    */
   public static Optional<ApplicationKeys> applicationOf(Key key) {
-    String encoded = key.toString().substring(PREFIX.length());
-    try {
-      return ApplicationKeys.ofTarget(URLDecoder.decode(encoded, StandardCharsets.UTF_8))
-          .filter(application -> keyOf(application).equals(key));
-    } catch (IllegalArgumentException malformed) {
-      return Optional.empty();
-    }
+    return Lifecycle.applicationOf(PREFIX, key);
   }
 
   public byte[] encode() {

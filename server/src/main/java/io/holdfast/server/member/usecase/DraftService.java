@@ -99,10 +99,10 @@ public interface DraftService {
    * @param root the key prefix under which the application is stored, such as {@code config/}
    * @param revision the revision at which the caller's permissions were checked
    * @param conditions what must hold for the writes to be applied
-   * @return false if a condition fails, or if an approval rule or a rollout under {@code root} has
-   *     been written since that revision
+   * @return the revision of the writes; empty if a condition fails, or if an approval rule or a
+   *     rollout under {@code root} has been written since that revision
    */
-  CompletionStage<Boolean> writeUses(
+  CompletionStage<Optional<Long>> writeUses(
       Requester who, String root, long revision, List<Compare> conditions, List<Operation> writes);
 
   /** Sets an approval rule. Requires root. */

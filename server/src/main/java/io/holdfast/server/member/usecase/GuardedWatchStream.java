@@ -31,6 +31,7 @@ final class GuardedWatchStream implements WatchStream {
   private final Supplier<AuthState> auth;
   private final List<RequestObserver> observers;
   private final HiddenValues hidden;
+  private final DeletedApplications deleted;
   private final List<WatchCheck> checks;
   private final Consumer<GuardedWatchStream> closed;
 
@@ -51,9 +52,11 @@ final class GuardedWatchStream implements WatchStream {
       Supplier<AuthState> auth,
       Extensions extensions,
       HiddenValues hidden,
+      DeletedApplications deleted,
       Consumer<GuardedWatchStream> closed) {
     this.observers = extensions.all(RequestObserver.class);
     this.hidden = hidden;
+    this.deleted = deleted;
     this.checks =
         extensions.all(WatchCheck.Factory.class).stream().map(one -> one.forStream(sink)).toList();
     this.caller = caller;
@@ -85,7 +88,14 @@ final class GuardedWatchStream implements WatchStream {
     if (hidden.areIn(request.range())) {
       watchesHidden = true;
     }
-    stream.create(request);
+    long oldest =
+        deleted.hiddenUntil(
+            admitted.orElse(Caller.ANONYMOUS), request.range(), request.startRevision());
+    if (oldest > 0) {
+      stream.createCompacted(request, oldest);
+    } else {
+      stream.create(request);
+    }
   }
 
   private void note(WatchRequest request, StoreException refusal) {

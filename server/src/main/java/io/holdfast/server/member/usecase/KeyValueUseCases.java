@@ -82,6 +82,7 @@ record KeyValueUseCases(
         (store, meter) -> {
           checkIntact();
           checkReadable(query);
+          new DeletedApplications(member()).check(caller, range);
           boolean masked = hidden.mustMask(caller, range);
           RangeResult result = timedRange(store, query, meter);
           checkStill(() -> checkReadable(query));
@@ -121,6 +122,7 @@ record KeyValueUseCases(
         (store, meter) -> {
           checkIntact();
           checkPermitted(txn);
+          new DeletedApplications(member()).check(caller, txn);
           boolean masked = hidden.mustMask(caller, txn);
           CommandResult.Txn result = TxnReader.read(store, txn, meter);
           checkStill(() -> checkPermitted(txn));

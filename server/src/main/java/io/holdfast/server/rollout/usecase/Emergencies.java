@@ -1,7 +1,6 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.auth.Origin;
 import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -116,11 +115,7 @@ final class Emergencies {
     LOGGER.log(
         System.Logger.Level.WARNING,
         "emergency write by " + caller.describe() + ", despite: " + refusal.getMessage());
-    Origin origin = caller.origin();
-    return origin.equals(Origin.UNKNOWN)
-        ? caller
-        : caller.from(
-            new Origin(origin.address(), origin.call() + "+emergency", origin.timeMillis()));
+    return caller.from(caller.origin().marked("+emergency"));
   }
 
   static SkippedApproval skipOf(Requester who) {

@@ -4,7 +4,6 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.auth.Origin;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
@@ -100,11 +99,7 @@ record FiringAlerts(StepRunner steps, RolloutReader reader) {
   }
 
   private static Caller audited(Caller caller) {
-    Origin origin = caller.origin();
-    return origin.equals(Origin.UNKNOWN)
-        ? caller
-        : caller.from(
-            new Origin(origin.address(), origin.call() + "+ignore-alerts", origin.timeMillis()));
+    return caller.from(caller.origin().marked("+ignore-alerts"));
   }
 
   private static StoreException refusal(List<LayerAlerts> blocking) {

@@ -266,16 +266,16 @@ record Permissions(AuthState auth, Caller caller) {
    * @param override whether the write may also violate schemas
    */
   Requester elevated(Requester who, boolean override) {
+    Caller writer = caller;
     if (caller instanceof Caller.SignedIn known) {
-      return who.as(
+      writer =
           new Caller.SignedIn(
-              known.user(), known.authRevision(), known.origin(), List.of(Role.ROOT)),
-          exemptions(override));
-    }
-    if (!auth.isUnrestricted(caller)) {
+              known.user(), known.authRevision(), known.origin(), List.of(Role.ROOT));
+    } else if (!auth.isUnrestricted(caller)) {
       throw EtcdError.USER_NAME_IS_EMPTY.asException();
     }
-    return who.as(caller, exemptions(override));
+    Requester elevated = who.as(writer, exemptions(override));
+    return who.has(Exemption.DELETION) ? elevated.with(Exemption.OF_DELETION) : elevated;
   }
 
   static Set<Exemption> exemptions(boolean overridesSchema) {

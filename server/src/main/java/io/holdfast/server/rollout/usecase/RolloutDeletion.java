@@ -31,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -158,19 +159,22 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
                                     && !reader.conflicts(change)))
             .map(RolloutDeletion::nameOf)
             .findFirst();
-    deletion.run(
-        Stage.APPROVED_VALUES,
+    Function<Requester, CompletionStage<Status>> approved =
         who -> {
           NewDraft draft =
               new NewDraft(DRAFT, application.target(), who.annotation().message(), true);
           return earlier
               .map(name -> rollouts.get(who, name))
               .orElseGet(() -> rollouts.create(who, draft, new ChangeSet(0, 0, deletes)))
-              .thenCompose(found -> publish(who, found.body()));
-        });
+              .thenApply(found -> requireApproval(who, found.body()));
+        };
+    deletion.run(Stage.APPROVAL, approved::apply);
+    deletion.run(
+        Stage.APPROVED_VALUES,
+        who -> approved.apply(who).thenCompose(draft -> publish(who, draft)));
   }
 
-  private CompletionStage<Response<Status>> publish(Requester who, Status draft) {
+  private static Status requireApproval(Requester who, Status draft) {
     if (draft.needsApproval() && !who.has(Exemption.EMERGENCY)) {
       throw new StoreException(
           EtcdError.APPROVAL_REQUIRED,
@@ -178,6 +182,10 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
               + (" draft approve " + DRAFT + "@" + draft.draftId())
               + ", then repeat the deletion");
     }
+    return draft;
+  }
+
+  private CompletionStage<Response<Status>> publish(Requester who, Status draft) {
     // Suppress the warning that no instance reads the changed layers, which is expected when an
     // application is deleted.
     Requester quiet =

@@ -3,6 +3,7 @@ package io.holdfast.server.rollout.usecase;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
@@ -86,7 +87,7 @@ record SharedDrafts(StepRunner steps, RolloutUseCases rollouts) implements Draft
   }
 
   @Override
-  public CompletionStage<Boolean> writeUses(
+  public CompletionStage<Optional<Long>> writeUses(
       Requester who, String root, long revision, List<Compare> conditions, List<Operation> writes) {
     List<Compare> all = new ArrayList<>(conditions);
     Stream.of(KeyRange.prefix(RolloutKeys.APPROVAL), KeyRange.prefix(RolloutKeys.ACTIVE + root))
@@ -98,7 +99,11 @@ record SharedDrafts(StepRunner steps, RolloutUseCases rollouts) implements Draft
         steps.permissions(who.caller()).elevated(who, false).with(Set.of(Exemption.LARGE));
     return steps
         .approved(elevated, new Command.Txn(all, writes, List.of()))
-        .thenApply(done -> done.body().succeeded());
+        .thenApply(
+            done ->
+                Optional.of(done.body())
+                    .filter(CommandResult.Txn::succeeded)
+                    .map(CommandResult.Txn::revision));
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.holdfast.server.apply.WriteCost;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.auth.Origin;
 import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -290,11 +289,7 @@ public final class SchemaCheck implements WriteCheck {
             + caller.describe()
             + ": "
             + names(refusing.stream().map(Finding::key)));
-    Origin origin = caller.origin();
-    return origin.equals(Origin.UNKNOWN)
-        ? caller
-        : caller.from(
-            new Origin(origin.address(), origin.call() + "+override-schema", origin.timeMillis()));
+    return caller.from(caller.origin().marked("+override-schema"));
   }
 
   /**

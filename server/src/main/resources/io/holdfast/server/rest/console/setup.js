@@ -107,18 +107,15 @@ export async function setupTab(place, signal, profiles) {
 
 async function remove({prefix, application: name}) {
   const [overrides, shown] = [new Overrides(), element('div', {role: 'status'})];
-  const keep = checkbox('keep', 'Keep the earlier revisions of all keys, which stay readable');
-  const send = (preview, headers) => api.change('DELETE', 'application', {prefix, name, keepRevisions: keep.firstChild.checked, preview}, headers).then(answer => answer.json());
-  const preview = async () => fill(shown, previewOf(await send(true), 'This deletes, and cannot be undone:'));
-  await preview();
-  keep.addEventListener('change', preview);
+  const send = (preview, headers) => api.change('DELETE', 'application', {prefix, name, preview}, headers).then(answer => answer.json());
+  fill(shown, previewOf(await send(true), 'This deletes, and cannot be undone:'));
   let warnings;
   const isDeleted = await ask(`Delete ${name}`, 'Delete', async data => {
     if (data.get('name') !== name) {
       throw new Error(`Type “${name}” to confirm.`);
     }
     ({findings: warnings} = await overrides.send(headers => send(false, headers)));
-  }, shown, keep, field('Name of the application', input('name', {required: true, class: 'key'})), overrides.element);
+  }, shown, field('Name of the application', input('name', {required: true, class: 'key'})), overrides.element);
   if (isDeleted) {
     location.hash = address('applications');
     say([`${name} is deleted.`, ...warnings.map(sentence)].join(' '), warnings.length > 0 ? 60_000 : 5000);

@@ -78,6 +78,7 @@ class ApplicationOperationsTest extends GitOpsFixture {
         .filter(one -> one.key().asUtf8().contains(text) || one.value().asUtf8().contains(text))
         .map(KeyValue::key)
         .map(Bytes::asUtf8)
+        .filter(key -> !key.startsWith("holdfast/generations/"))
         .toList();
   }
 
@@ -327,6 +328,14 @@ class ApplicationOperationsTest extends GitOpsFixture {
     admin("application delete half --yes").exits(0);
     admin("config history half").omits("former");
     admin("application delete half").exits(1).says("no application");
+  }
+
+  @Test
+  void aPurgeAsksBeforeItCompacts() {
+    long earlier = store.put("config/asked/a", "1").revision();
+    put("asked/a", "2");
+    admin("config purge-history asked").exits(2).says("compacts the whole store", "--yes");
+    admin("config history asked").exits(0).says(Long.toString(earlier));
   }
 
   /** The released command deletes the keys and the roles itself, and purges in between. */

@@ -638,7 +638,7 @@ class SharedLayersTest extends GitOpsFixture {
     command("application use orders kafka").exits(0);
     report("orders", "a1", "kafka");
     command("application use orders ,").exits(0);
-    command("application delete kafka --yes --keep-revisions")
+    command("application delete kafka --yes")
         .exits(1)
         .says("running instances of orders still read kafka");
     withNotes(() -> run(new DelCommand(), named("config/kafka,prod/"), "--prefix", ROOT))
@@ -651,7 +651,7 @@ class SharedLayersTest extends GitOpsFixture {
     command("rollout status " + draft).says("pod-a1");
     command("rollout abort " + draft).exits(0);
     report("orders", "a1");
-    command("application delete kafka --yes --keep-revisions").exits(0);
+    command("application delete kafka --yes").exits(0);
   }
 
   @Test
@@ -676,7 +676,7 @@ class SharedLayersTest extends GitOpsFixture {
     command("role grant-application " + team + " billing --as=viewer --profile=*").exits(0);
     command("application use orders kafka,db").exits(0);
     command("application use orders kafka").exits(0);
-    command("application delete db --yes --keep-revisions").exits(0);
+    command("application delete db --yes").exits(0);
     command("application create db").exits(0);
     assertEquals(List.of(), readable(team, "db"));
     command("application use orders kafka,db" + member("ann", "orders-editors"))
@@ -684,7 +684,7 @@ class SharedLayersTest extends GitOpsFixture {
         .says("that you may read");
 
     assertEquals(List.of("config/kafka,", "config/kafka/"), readable(team, "kafka"));
-    command("application delete orders --yes --keep-revisions").exits(0);
+    command("application delete orders --yes").exits(0);
     assertEquals(List.of(), readable(team, "kafka"));
   }
 
@@ -924,7 +924,7 @@ class SharedLayersTest extends GitOpsFixture {
     delete.apply("kafka,prod/").says("a layer that is shared with other applications");
     command("application share db billing --revoke").exits(0);
     delete.apply("db/").omits("other applications");
-    command("application delete billing --yes --keep-revisions")
+    command("application delete billing --yes")
         .exits(0)
         .says("list of shared layers", "role billing-prod-instances", "user billing-prod");
     assertEquals(
@@ -933,7 +933,7 @@ class SharedLayersTest extends GitOpsFixture {
             .map(one -> one.key().asUtf8())
             .filter(key -> key.contains(named("billing")))
             .toList());
-    command("application delete kafka --yes --keep-revisions").exits(0);
+    command("application delete kafka --yes").exits(0);
   }
 
   @Test

@@ -210,7 +210,7 @@ class WebhookTest extends GitOpsFixture {
     receiver.close();
     String secret = set("late", "changed").exits(0).out();
     put("late/purged", "hunter");
-    admin("config purge-history late").exits(0);
+    admin("config purge-history late --yes").exits(0);
     for (int number = 0; number < 70; number++) {
       put("late/p" + number, "hunter");
     }
