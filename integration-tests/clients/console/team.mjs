@@ -300,17 +300,16 @@ await play({
     await clear('config/application,dev');
   },
 
-  async 'an unknown profile gets a warning, and a draft of all applications reaches the inbox'() {
+  async 'an undeclared profile is refused, and a draft of all applications reaches the inbox'() {
     await open('properties/config/payments,prdo');
-    await see('payments has no profile prdo; the known profiles are prod, dev', main);
+    await see('payments has no profile prdo, only dev, prod', main);
     await look('team-unknown-profile');
-    await call('holdfast/rollout/create', {name: 'wide', target: 'config/', changes: {changes: ['payments,prod/wide', 'payments,prdo/wide', 'vault/wide']
+    await call('holdfast/rollout/create', {name: 'wide', target: 'config/', changes: {changes: ['payments,prod/wide', 'vault/wide']
       .map(key => ({key: btoa(`config/${key}`), put: {value: btoa('1')}}))}});
     await become('avi');
     await link('Inbox 1').click();
     await see('config/payments,prod/', main);
     await link('wide').click();
-    await see('payments has no profile prdo', main);
     await button('Approve', main).waitFor();
     await look('team-wide-draft');
     assert.doesNotMatch(await page.content(), /vault/);

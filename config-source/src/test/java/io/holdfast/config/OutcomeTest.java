@@ -3,6 +3,7 @@ package io.holdfast.config;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.config.inject.Following;
@@ -647,6 +648,23 @@ class OutcomeTest extends ContainerWithStore {
     change(Map.of("application.yaml", "size: 4"));
     assertEquals(4, fields.size);
     assertEquals("current, revision", state());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"size: [hunter2", "size: 3 # \u00e9"})
+  void aStartFailsWithAnUnreadableDocument(String latin1) {
+    String key = "config/demo/application.yaml";
+    Bytes unreadable = Bytes.of(latin1.getBytes(StandardCharsets.ISO_8859_1));
+    connection.put(Bytes.utf8(key), unreadable);
+    String message =
+        assertThrows(IllegalStateException.class, ConfigProvider::getConfig).getMessage();
+    assertTrue(message.contains("cannot read the key " + key), message);
+    assertFalse(message.contains("hunter2"), message);
+
+    connection.put(key, "size: 2");
+    connection.put(Bytes.utf8("config/demo/application-other.yaml"), unreadable);
+    connection.put(Bytes.utf8("config/demo/keystore.p12"), unreadable);
+    assertEquals(2, ConfigProvider.getConfig().getValue("size", Integer.class));
   }
 
   /** Other users can read reports and health checks, but not the values. */

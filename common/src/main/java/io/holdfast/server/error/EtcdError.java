@@ -204,6 +204,8 @@ public enum EtcdError {
   INVALID_APPLICATION(StatusCode.INVALID_ARGUMENT, "holdfast: invalid application or promotion"),
   APPLICATION_STATE(StatusCode.FAILED_PRECONDITION, "holdfast: nothing was changed"),
   APPLICATION_CONFLICT(StatusCode.FAILED_PRECONDITION, "holdfast: the application is incomplete"),
+  /** Has no counterpart in etcd, which knows no profiles. */
+  UNDECLARED_PROFILE(StatusCode.INVALID_ARGUMENT, "holdfast: undeclared profile"),
   /** Has no counterpart in etcd. The detail names the cause and the remedy. */
   HISTORY_UNAVAILABLE(StatusCode.FAILED_PRECONDITION, "holdfast: history not available"),
   AUTHENTICATION_IS_NOT_ENABLED(

@@ -126,7 +126,8 @@ public abstract class LiveStore implements AutoCloseable {
    * @param earlier see {@link RolloutMembership#joinAtStart}
    * @param sameStart the store of an earlier Config of this application, whose attempt is shared
    * @param container whether a container may start, and then calls {@link #replay}
-   * @throws IllegalStateException if the store does not answer, unless the settings allow for that
+   * @throws IllegalStateException if the store does not answer, unless the settings allow for that,
+   *     or if a document cannot be read
    */
   protected final void open(
       Optional<RolloutMembership> earlier, Optional<LiveStore> sameStart, boolean container) {
@@ -159,6 +160,7 @@ public abstract class LiveStore implements AutoCloseable {
       rollouts.joinAtStart(earlier, settings.startupTimeout());
     }
     beginAttempt(sameStart);
+    requireDocuments();
     if (container) {
       synchronized (this) {
         initial = Optional.of(snapshot);
@@ -166,6 +168,27 @@ public abstract class LiveStore implements AutoCloseable {
     } else {
       attempt().ifPresent(StartAttempt::runsWithoutContainer);
       rollouts.startedWithoutContainer();
+    }
+  }
+
+  /**
+   * Fails the start if it would lack the entries of a document. The attempt has begun by now, so
+   * that the next one can fall back to the last good start.
+   */
+  private void requireDocuments() {
+    Optional<Map.Entry<String, String>> lost;
+    synchronized (keys) {
+      lost =
+          overlays.problems().entrySet().stream()
+              .filter(problem -> keys.isLostDocument(problem.getKey()))
+              .min(Map.Entry.comparingByKey());
+    }
+    if (lost.isPresent() && attempt().filter(StartAttempt::isFallback).isEmpty()) {
+      close();
+      attempt().ifPresent(one -> one.stop(false));
+      throw new IllegalStateException(
+          "cannot read the key %1$s in the configuration store: %2$s. Store a corrected file with holdfast put %1$s < FILE"
+              .formatted(lost.get().getKey(), lost.get().getValue()));
     }
   }
 

@@ -130,6 +130,10 @@ public final class StartAttempt {
     return kind == Kind.UNTRIED || kind == Kind.FALLBACK;
   }
 
+  boolean isFallback() {
+    return kind == Kind.FALLBACK;
+  }
+
   /**
    * Returns whether the application uses the values of the last successful start only until it has
    * started, and then switches to the current values at once. That is so if it has fallen back to

@@ -30,6 +30,13 @@ enum Failure {
       Next.NEVER,
       "",
       Code.INVALID_ARGUMENT),
+  UNDECLARED_PROFILE(
+      "holdfast: undeclared profile",
+      ErrorState.INVALID_ARGUMENT,
+      Executed.NO,
+      Next.NEVER,
+      "",
+      Code.INVALID_ARGUMENT),
   OVERRIDE_DENIED(
       "holdfast: overriding a schema requires",
       ErrorState.PERMISSION_DENIED,

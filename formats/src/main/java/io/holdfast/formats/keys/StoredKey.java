@@ -28,14 +28,20 @@ public final class StoredKey {
    * The property values that were read from one key.
    *
    * @param problem why the key is unusable; never quotes its value
+   * @param lostDocument whether the key is an unusable document, and has no former entries to keep
    */
-  public record Reading(List<StoredClaim> claims, Optional<String> problem) {
+  public record Reading(List<StoredClaim> claims, Optional<String> problem, boolean lostDocument) {
     public static Reading of(List<StoredClaim> claims) {
-      return new Reading(claims, Optional.empty());
+      return new Reading(claims, Optional.empty(), false);
     }
 
     static Reading rejected(List<StoredClaim> kept, String problem) {
-      return new Reading(kept, Optional.of(problem));
+      return new Reading(kept, Optional.of(problem), false);
+    }
+
+    static Reading rejectedDocument(List<StoredClaim> kept, String problem) {
+      boolean lost = kept.stream().noneMatch(claim -> claim.rank().inDocument());
+      return new Reading(kept, Optional.of(problem), lost);
     }
   }
 
@@ -186,8 +192,12 @@ public final class StoredKey {
     }
     Optional<String> value = text();
     if (value.isEmpty()) {
-      return Reading.rejected(
-          former.get(), "its value is not valid UTF-8; store it again as UTF-8");
+      String problem = "its value is not valid UTF-8; store it again as UTF-8";
+      return document
+              .filter(one -> one.profile().map(profiles.documents()::contains).orElse(true))
+              .isPresent()
+          ? Reading.rejectedDocument(former.get(), problem)
+          : Reading.rejected(former.get(), problem);
     }
     Claims claims = new Claims(profiles.names(), dialect == Dialect.SPRING);
     Rank rank = Rank.ofKey(layer);
@@ -215,7 +225,7 @@ public final class StoredKey {
       former.get().stream()
           .filter(claim -> claim.rank().inDocument() && !claim.name().equals(whole))
           .forEach(claims.all::add);
-      return Reading.rejected(
+      return Reading.rejectedDocument(
           claims.all,
           "invalid " + document.get().syntax().label() + " document: " + invalid.getMessage());
     }

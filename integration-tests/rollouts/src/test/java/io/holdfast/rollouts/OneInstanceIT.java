@@ -12,6 +12,7 @@ import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
@@ -334,6 +335,7 @@ class OneInstanceIT {
     assertRolledBack(
         "liveness check heartbeat is down", KeyChange.put("config/shop/alive", "false"));
     assertRolledBack("rejected size as int", KeyChange.put("config/shop/size", "many"));
+    Administration.of(connection).schemas().setMode("config/shop/", Schemas.Mode.OFF);
     assertRolledBack("rejected config/shop/a.yaml", KeyChange.put("config/shop/a.yaml", "a: ["));
     assertRolledBack("restart is required for region", KeyChange.put("config/shop/region", "us"));
     assertRolledBack(

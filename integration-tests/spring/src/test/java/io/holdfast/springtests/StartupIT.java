@@ -62,6 +62,17 @@ class StartupIT extends WithStore {
   }
 
   @Test
+  void aStartFailsWithAnUnreadableDocument() {
+    change("application.yaml=title: [");
+    String message = assertThrows(IllegalStateException.class, this::start).getMessage();
+    assertTrue(
+        message.contains("cannot read the key config/" + name + "/application.yaml"), message);
+    change("application.yaml=title: found");
+    start();
+    assertEquals("found", property("title"));
+  }
+
+  @Test
   void theUrlMayNameSeveralMembers() {
     settings.put(
         "spring.config.import",

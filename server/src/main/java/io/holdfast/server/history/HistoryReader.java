@@ -18,6 +18,7 @@ import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.DeletedApplications;
+import io.holdfast.server.member.usecase.DeclaredProfiles;
 import io.holdfast.server.member.usecase.ListChange;
 import io.holdfast.server.member.usecase.ListHistory;
 import io.holdfast.server.mvcc.Key;
@@ -57,6 +58,7 @@ final class HistoryReader {
   private final DeletedApplications deleted;
   private final PlanService plans;
   private final ApplicationDirectory directory;
+  private final DeclaredProfiles profiles;
   private final Map<String, Long> hidden = new HashMap<>();
   private final Map<ApplicationKeys, ListHistory> lists = new HashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
@@ -64,6 +66,7 @@ final class HistoryReader {
   HistoryReader(FeatureContext context, StoreView store, Caller caller) {
     MemberContext member = context.member();
     this.directory = context.directory(store, caller);
+    this.profiles = context.declaredProfiles(store, caller);
     this.store = store;
     this.versions = member.store();
     this.table = member.applier().undo().table();
@@ -96,11 +99,8 @@ final class HistoryReader {
     return List.copyOf(notes);
   }
 
-  void noteUnknownProfile(Scope scope) {
-    directory
-        .unknownProfiles()
-        .ofRead(scope.keys(), scope.profile().stream().toList())
-        .forEach(this::note);
+  void requireProfile(Scope scope) {
+    profiles.requireForRead(scope.keys(), scope.profile().stream().toList());
   }
 
   boolean mayWriteSome(String layer) {

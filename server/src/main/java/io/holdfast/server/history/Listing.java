@@ -85,7 +85,7 @@ final class Listing {
               + " record-history PREFIX");
     }
     layers.addAll(reader.layersReaching(scope));
-    reader.noteUnknownProfile(scope);
+    reader.requireProfile(scope);
     if (scope.profile().isEmpty() && !reader.mayRead(scope.keys().profilesPrefix())) {
       reader.note("the layers of profiles that you may not read are left out");
     }

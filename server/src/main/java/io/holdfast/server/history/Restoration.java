@@ -53,7 +53,7 @@ final class Restoration {
     if (revision > reader.store().revision()) {
       throw EtcdError.FUTURE_REVISION.asException();
     }
-    reader.noteUnknownProfile(scope);
+    reader.requireProfile(scope);
     this.present = new KeyVersions(reader.store(), reader.layersReadBy(scope.allProfiles()));
     this.now = present.values();
   }

@@ -7,6 +7,7 @@ import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
+import io.holdfast.server.member.usecase.DeclaredProfiles;
 import io.holdfast.server.member.usecase.UseCases;
 import io.holdfast.server.service.WritePhase;
 import java.util.concurrent.ExecutorService;
@@ -20,6 +21,12 @@ public record FeatureContext(Replica replica, UseCases useCases, Resources resou
   /** Returns the directory of the applications that a caller may see. */
   public ApplicationDirectory directory(StoreView store, Caller caller) {
     return useCases.extensions().get(ApplicationDirectory.Source.class).open(store, caller);
+  }
+
+  /** Returns the check of the profiles that a caller names. */
+  public DeclaredProfiles declaredProfiles(StoreView store, Caller caller) {
+    return new DeclaredProfiles(
+        member(), useCases.extensions().get(ApplicationDirectory.Source.class), store, caller);
   }
 
   /**

@@ -18,6 +18,7 @@ import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ApplicationRecords;
 import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.Notice;
+import io.holdfast.server.member.usecase.PendingRestores;
 import io.holdfast.server.member.usecase.RolloutActivity;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricSource;
@@ -58,6 +59,7 @@ public final class RolloutFeature implements GrpcFeature {
     context.add(MetricSource.class, rollouts.starts()::addTo);
     context.add(RolloutUseCases.class, rollouts);
     context.add(DraftService.class, rollouts.shared());
+    context.add(PendingRestores.class, rollouts.pendingRestores());
     context.add(ApplicationDeletion.Part.class, rollouts.deletion());
     context.add(RolloutActivity.class, rollouts.activity());
     context.add(ApplicationRecords.class, rollouts.records());

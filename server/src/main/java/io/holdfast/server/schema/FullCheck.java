@@ -9,10 +9,13 @@ import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.NamedLayers;
+import io.holdfast.server.member.usecase.PendingRestores;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
@@ -69,6 +72,12 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
    */
   public ApplicationDirectory directory() {
     return viewer.directory(store, new KnownApplications(this));
+  }
+
+  /** Returns the source of a member's application directories. */
+  public static ApplicationDirectory.Source directories(MemberContext member, SchemaCache cache) {
+    return (store, caller) ->
+        new FullCheck(store, cache, new Viewer(member.applier().auth(), caller)).directory();
   }
 
   /**
@@ -166,6 +175,43 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     return ofWrites(writes, false);
   }
 
+  /**
+   * Returns the results of a write's check, with the violations that the write would cause once a
+   * temporary change is undone. Those are not searched if the write is refused anyway.
+   */
+  public List<Result> withRestores(List<Result> results, Operation write, PendingRestores pending) {
+    if (results.stream().anyMatch(Result::refuses)) {
+      return results;
+    }
+    for (PendingRestores.Future future :
+        pending.futuresOf(write, store, viewer.assume(store), viewer.caller())) {
+      List<Result> later =
+          new FullCheck(store, cache, viewer.after(future.restores()))
+              .ofWrites(Write.outcomesOf(future.write(), cache.index()::concerns)).stream()
+                  .filter(Result::refuses)
+                  .map(one -> new Result(after(future, one.finding), one.mode, one.sharedLayer))
+                  .toList();
+      if (!later.isEmpty()) {
+        return Stream.concat(results.stream(), later.stream()).toList();
+      }
+    }
+    return results;
+  }
+
+  private static Finding after(PendingRestores.Future future, Finding finding) {
+    return Finding.violation(
+        finding.key(),
+        finding.property(),
+        "after the deadline of "
+            + future.rollout().orElse("a temporary change")
+            + ", "
+            + finding.message()
+            + future
+                .rollout()
+                .map(name -> "; to keep its values, run holdfast rollout cancel-deadline " + name)
+                .orElse(""));
+  }
+
   private List<Result> ofWrites(List<Write> writes, boolean allWarnings) {
     // The number of findings is capped. Count them separately for warnings, for violations and for
     // each shared layer, so that a flood of warnings, for example, cannot crowd out the violation
@@ -184,6 +230,7 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
       new SchemaChanges(this).check(write);
       SortedWrite sorted = new SortedWrite(write);
       new FlagCheck(this).check(write, collector);
+      new DocumentCheck(this).check(write, collector);
       for (String target : cache.index().targetsOf(write.ranges())) {
         check(target, sorted, allWarnings).forEach(collector);
       }

@@ -92,7 +92,6 @@ public final class Planner {
     writes.forEach((owner, own) -> unexamined.put(owner, own.keySet()));
     schemaFree =
         steps.stream().allMatch(step -> step.keySet().stream().allMatch(this::isSchemaFree));
-    noteUnknownProfiles(writes.keySet());
     List<ApplicationKeys> reached =
         List.copyOf(reachedBy(writes.keySet()).tailMap(options.after(), false).values());
     for (int index = 0; index < reached.size(); index++) {
@@ -103,21 +102,6 @@ public final class Planner {
       add(place, () -> applied(place, writes));
     }
     return page(Optional.empty());
-  }
-
-  /** Warns of requested profiles that do not exist, if the plan covers a single application. */
-  private void noteUnknownProfiles(Set<ApplicationKeys> owners) {
-    Set<ApplicationKeys> asked =
-        new HashSet<>(options.applications().isEmpty() ? owners : reachedBy(owners).values());
-    if (asked.size() == 1) {
-      List<String> profiles = options.profiles().stream().flatMap(List::stream).toList();
-      directory.unknownProfiles().ofRead(asked.iterator().next(), profiles).forEach(this::note);
-    }
-  }
-
-  /** Returns warnings for profiles that occur in these writes and nowhere else, as after a typo. */
-  public List<String> unknownProfiles(List<Map<Octets, Optional<StoredValue>>> steps) {
-    return directory.unknownProfiles().ofChanges(steps, this::layerOf);
   }
 
   /**

@@ -13,12 +13,12 @@ import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.EffectModel;
 import io.holdfast.server.member.usecase.OutdatedInstances;
+import io.holdfast.server.member.usecase.PendingRestores;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.schema.api.SchemasGrpcService;
 import io.holdfast.server.schema.application.PartialExpansion;
 import io.holdfast.server.schema.instance.ReportedOutdated;
 import io.holdfast.server.schema.usecase.Plans;
-import io.holdfast.server.schema.usecase.ProfileCheck;
 import io.holdfast.server.schema.usecase.SchemaCheck;
 import io.holdfast.server.schema.usecase.SchemaUseCases;
 import io.holdfast.server.service.ExpansionService;
@@ -48,12 +48,15 @@ public final class SchemaFeature implements GrpcFeature {
             cache,
             context.useCases().others(),
             Optional.empty());
-    context.addCheck(WritePhase.VALIDATION, new SchemaCheck(context.replica(), cache));
     context.addCheck(WritePhase.VALIDATION, new ProfileCheck(context));
+    context.addCheck(
+        WritePhase.VALIDATION,
+        new SchemaCheck(
+            context.replica(),
+            cache,
+            () -> context.useCases().extensions().get(PendingRestores.class)));
     context.add(SchemaUseCases.class, schemas);
-    ApplicationDirectory.Source directories =
-        (store, caller) ->
-            new FullCheck(store, cache, new Viewer(member.applier().auth(), caller)).directory();
+    ApplicationDirectory.Source directories = FullCheck.directories(member, cache);
     context.add(ApplicationDirectory.Source.class, directories);
     context.add(
         LayerList.Source.class,

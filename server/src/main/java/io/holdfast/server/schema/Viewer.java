@@ -1,9 +1,11 @@
 package io.holdfast.server.schema;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.member.replica.AssumedWrites;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.KeyRange;
@@ -69,6 +71,27 @@ public final class Viewer {
   /** Returns a viewer for the same caller without the collected notes, for another check. */
   public Viewer withoutNotes() {
     return new Viewer(auth, caller, assumed);
+  }
+
+  /** Returns a viewer that may read everything, for a verdict that quotes no stored value. */
+  Viewer unrestricted() {
+    return new Viewer(auth, Caller.CLUSTER, assumed);
+  }
+
+  /** Returns the store as this viewer assumes it to be, with the keys that it may not read. */
+  StoreView assume(StoreView stored) {
+    return assumed.apply(stored);
+  }
+
+  /** Returns a viewer for the same caller that reads the store as if these writes were applied. */
+  Viewer after(List<Operation> writes) {
+    AssumedWrites more = new AssumedWrites();
+    more.add(writes);
+    return new Viewer(auth, caller, store -> more.over(assumed.apply(store)));
+  }
+
+  Caller caller() {
+    return caller;
   }
 
   ApplicationDirectory directory(StoreView store, ApplicationDirectory.Contents contents) {

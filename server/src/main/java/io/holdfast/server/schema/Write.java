@@ -39,6 +39,16 @@ public record Write(List<Command.Put> puts, List<KeyRange> deletes) {
     return outcomes.stream().filter(write -> !write.isEmpty()).toList();
   }
 
+  /** Returns the puts in all branches of an operation. */
+  static List<Command.Put> allPuts(Operation operation) {
+    if (operation instanceof Command.Txn txn) {
+      return Stream.concat(txn.success().stream(), txn.failure().stream())
+          .flatMap(one -> allPuts(one).stream())
+          .toList();
+    }
+    return operation instanceof Command.Put put ? List.of(put) : List.of();
+  }
+
   private static List<Write> outcomes(Operation operation, Predicate<KeyRange> inQuestion) {
     if (operation instanceof Command.Put put && inQuestion.test(ownerOf(put.key().bytes()))) {
       return List.of(new Write(List.of(put), List.of()));

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.PutRequest;
+import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan.Options;
+import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.rollout.ApprovalRule;
 import io.holdfast.driver.rollout.Deadline;
 import io.holdfast.driver.rollout.Draft;
@@ -315,10 +317,52 @@ class DeadlineTest {
     teams.root().schemas().set(base, Bytes.utf8(schema.replace("shop", name)));
     teams.protect(prod);
     publish(KeyChange.put(prod + "times", "3"), KeyChange.put(dev + "times", "3"));
+    teams.root().schemas().setMode(base, Schemas.Mode.OFF);
     teams.as("ann").put(dev + "usual", "many");
+    teams.root().schemas().setMode(base, Schemas.Mode.ENFORCE);
 
     afterAnHour("restored");
     assertEquals("${usual}", valueOf(prod + "times"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aWriteMustLeaveEveryProfileValidAfterTheDeadline(boolean protect) throws Exception {
+    String dev = "config/" + name + ",dev/";
+    root.put(prod + "times", "1");
+    root.put(dev + "times", "2");
+    root.put(base + "app.yaml", "usual: many\n");
+    String schema =
+        SchemaStore.shop("'profiles':['dev']", "'name':'times','type':'int','required':true");
+    teams.root().schemas().set(base, Bytes.utf8(schema.replace("shop", name)));
+    if (protect) {
+      teams.protect(prod);
+    }
+    publish(KeyChange.put(base + "times", "3"), KeyChange.put(base + "app.yaml", "usual: 4\n"));
+
+    String refusal = "after the deadline of " + name;
+    Connection editor = teams.as("ann");
+    assertRefused(refusal, () -> editor.delete(dev + "times"));
+    assertRefused(refusal, () -> editor.put(dev + "times", "${usual}"));
+    assertRefused(refusal, () -> ann.create(Teams.draft("d-" + name, dev + "times", "${usual}")));
+    editor.put(dev + "times", "5");
+    if (!protect) {
+      // The restore edits this document, unless the write gives the property a lasting value.
+      assertRefused(refusal, () -> putBoth("usual: 4\nother: 1\n", dev));
+      putBoth("usual: 6\n", dev);
+    }
+    afterAnHour("restored");
+    assertEquals("absent", valueOf(base + "times"));
+  }
+
+  private void putBoth(String document, String layer) {
+    root.txn(
+        new TxnRequest(
+            List.of(),
+            List.of(
+                PutRequest.of(base + "app.yaml", document),
+                PutRequest.of(layer + "times", "${usual}")),
+            List.of()));
   }
 
   @ParameterizedTest

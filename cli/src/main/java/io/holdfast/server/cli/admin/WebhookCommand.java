@@ -102,11 +102,9 @@ public final class WebhookCommand extends Group {
                   .orElseGet(Webhook::newSecret);
           Webhook hook =
               new Webhook(url, secret, application.target(), events, links, profiles, format);
-          List<String> warnings = WebhookFilter.check(connection, hook);
           String key = Webhook.DEFINITIONS + name;
           connection.put(key, hook.encode(connection.range(KeyRange.single(key)).revision()));
           application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
-          warnings.stream().map(TerminalText::line).forEach(store::complain);
           if (!SecureUrl.isSecure(url)) {
             store.complain("warning: without https, the URL and the messages are sent unencrypted");
           }

@@ -1,9 +1,7 @@
 package io.holdfast.server.cli.admin;
 
-import io.holdfast.driver.Connection;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.application.KnownProfiles;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.input.Webhook.TextFormat;
@@ -15,8 +13,6 @@ import picocli.CommandLine.Option;
 
 /** The options that choose a webhook's messages and their markup. */
 final class WebhookFilter {
-  private static final int SHOWN_PROFILES_MAX = 20;
-
   @Option(
       names = "--events",
       paramLabel = "event,...",
@@ -64,25 +60,5 @@ final class WebhookFilter {
     } catch (IllegalArgumentException unknown) {
       throw CommandFailure.usage("invalid --text-format", "Choose markdown or slack.");
     }
-  }
-
-  /**
-   * Returns a warning for each profile that the webhook filters on but that does not exist. Throws
-   * if the member runs an earlier release, which would store such a webhook and never call it.
-   */
-  static List<String> check(Connection store, Webhook hook) {
-    if (!hook.needsLevel10()) {
-      return List.of();
-    }
-    List<String> known = KnownProfiles.of(store, hook.target());
-    String others =
-        known.isEmpty()
-            ? ""
-            : "; the profiles are "
-                + String.join(", ", known.subList(0, Math.min(SHOWN_PROFILES_MAX, known.size())));
-    return hook.profiles().stream()
-        .filter(name -> !known.contains(name))
-        .map(name -> "warning: there is no profile " + name + others)
-        .toList();
   }
 }

@@ -6,6 +6,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.RangeRequest;
 import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.exporting.Export.Style;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Access;
@@ -13,6 +14,7 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.plan.DialectOption;
+import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +99,11 @@ public final class ExportCommand implements Callable<Integer> {
     return access.use(
         wanted.action("read", "read"),
         store -> {
+          export
+              .schemaTarget()
+              .filter(any -> !profiles.isEmpty())
+              .ifPresent(
+                  target -> Plans.requireProfiles(store, ApplicationKeys.of(target), profiles));
           StoredFolders stored = read(access, store, prefixes);
           export.withDialect(
               dialect

@@ -12,6 +12,7 @@ import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
@@ -25,6 +26,7 @@ import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.Notes;
 import io.holdfast.server.cli.gitops.Unmanaged.Property;
+import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.cli.plan.RevealHint;
 import io.holdfast.server.cli.plan.SecretKeys;
@@ -149,6 +151,12 @@ public final class PullCommand implements Callable<Integer> {
         store -> {
           if (!folder.applications().isEmpty()) {
             new FolderLevel(folder, options, store).check();
+          }
+          if (options.applications().size() == 1 && !options.profiles().isEmpty()) {
+            Plans.requireProfiles(
+                store,
+                new ApplicationKeys(options.root(), options.applications().get(0)),
+                options.profiles().stream().filter(one -> !one.isEmpty()).toList());
           }
           SortedSet<String> names = applications(store);
           names.addAll(folder.applications().stream().filter(options::hasApplication).toList());

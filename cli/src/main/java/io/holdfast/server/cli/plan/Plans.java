@@ -5,6 +5,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
+import io.holdfast.formats.layers.ApplicationKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -28,14 +29,20 @@ public final class Plans {
   }
 
   /**
-   * Returns warnings if the application's name is probably misspelled, if it lacks one of the
-   * profiles, or if its running instances use other shared layers than the store lists.
+   * Returns warnings if the application's name is probably misspelled, or if its running instances
+   * use other shared layers than the store lists.
    */
   public static List<String> warnings(
       Connection store, String prefix, String application, List<String> profiles) {
     return plan(store, prefix, application, profiles)
         .map(plan -> PlanText.remarks(plan, "warning: "))
         .orElse(List.of());
+  }
+
+  /** Fails if the store knows that an application does not have one of these profiles. */
+  public static void requireProfiles(
+      Connection store, ApplicationKeys application, List<String> profiles) {
+    plan(store, application.root(), application.application(), profiles);
   }
 
   private static Optional<Plan> plan(

@@ -53,6 +53,7 @@ public final class StoredKeys {
   private Set<String> touched = new HashSet<>();
 
   private PersistentMap<String> problems = PersistentMap.empty();
+  private final Set<String> lostDocuments = new HashSet<>();
 
   /**
    * Starts without keys. {@code documents} says whether a key that holds a YAML, JSON or properties
@@ -96,6 +97,7 @@ public final class StoredKeys {
     claimsByRoot.clear();
     removed = identitySet();
     problems = PersistentMap.empty();
+    lostDocuments.clear();
   }
 
   /** Applies the puts and deletes of one or more revisions. */
@@ -113,6 +115,7 @@ public final class StoredKeys {
   private List<StoredClaim> remove(Bytes key) {
     if (!problems.isEmpty() && problems.containsKey(key.toString())) {
       problems = problems.with(Map.of(key.toString(), Optional.empty()));
+      lostDocuments.remove(key.toString());
     }
     List<StoredClaim> gone = claims.getOrDefault(key, List.of());
     claims.remove(key);
@@ -137,6 +140,9 @@ public final class StoredKeys {
       }
       touched.add(claim.name());
     }
+    if (reading.lostDocument()) {
+      lostDocuments.add(keyValue.key().toString());
+    }
     if (reading.problem().isPresent()) {
       problems = problems.with(Map.of(keyValue.key().toString(), reading.problem()));
       LOG.log(
@@ -157,6 +163,11 @@ public final class StoredKeys {
   /** The keys that are unreadable at present, each with the reason. Immutable. */
   public Map<String, String> problems() {
     return problems;
+  }
+
+  /** Whether a key is an unreadable document of which no earlier entries are known. */
+  public boolean isLostDocument(String key) {
+    return lostDocuments.contains(key);
   }
 
   /**

@@ -55,6 +55,11 @@ public final class AssumedWrites {
     return revisions == 0 ? store : new View(writes, store, revisions);
   }
 
+  /** Returns a view of the store with all assumed revisions applied. */
+  public StoreView over(StoreView store) {
+    return over(store, count);
+  }
+
   private record View(
       NavigableMap<byte[], NavigableMap<Integer, Operation>> writes, StoreView store, int revisions)
       implements StoreView {

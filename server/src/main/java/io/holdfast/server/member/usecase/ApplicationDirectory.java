@@ -46,7 +46,9 @@ import java.util.stream.Stream;
  * running instances. Use it inside {@code ClientWork}, for one request. Not thread-safe.
  */
 public final class ApplicationDirectory {
-  private static final String APPROVAL_RULES = Assignment.ROLLOUTS + "approval/";
+  /** The start of the keys of approval rules. The protected prefix follows it. */
+  public static final String APPROVAL_RULES = Assignment.ROLLOUTS + "approval/";
+
   private static final int LONG_NAME_CHARS = 8;
   private static final int WARNINGS_MAX = 5;
   private static final long NAME_BYTES = 100;
@@ -111,7 +113,7 @@ public final class ApplicationDirectory {
     return auth.isUnrestricted(caller) || auth.allows(caller, keys, AccessKind.READ);
   }
 
-  boolean mayRead(String prefix) {
+  private boolean mayRead(String prefix) {
     return mayRead(KeyRange.prefix(prefix));
   }
 
@@ -125,10 +127,6 @@ public final class ApplicationDirectory {
 
   boolean hasKey(String prefix) {
     return KeySearch.hasKey(readable, prefix);
-  }
-
-  public UnknownProfiles unknownProfiles() {
-    return new UnknownProfiles(this);
   }
 
   /** Returns the instance reports that the caller may read. */
@@ -260,16 +258,6 @@ public final class ApplicationDirectory {
         ? KeySearch.first(store, KeyRange.single(CreationRecord.keyOf(place)), true, any -> true)
             .flatMap(pair -> CreationRecord.decode(pair.value()))
         : Optional.empty();
-  }
-
-  /**
-   * Whether an application was created explicitly, and not just by writing its keys. Earlier
-   * releases stored no creation record, but created the role {@code NAME-editors}.
-   */
-  boolean wasCreated(ApplicationKeys place) {
-    return creation(place).isPresent()
-        || (auth.roles().containsKey(place.application() + "-editors")
-            && granted(place).findAny().isPresent());
   }
 
   /**
@@ -461,7 +449,7 @@ public final class ApplicationDirectory {
         : nearest(place.application(), names);
   }
 
-  static Optional<String> nearest(String name, Collection<String> known) {
+  private static Optional<String> nearest(String name, Collection<String> known) {
     // Names that differ only in digits, such as worker-1 and worker-2, are not misspellings.
     String letters = withoutDigits(name);
     List<String> names = known.stream().filter(one -> !withoutDigits(one).equals(letters)).toList();

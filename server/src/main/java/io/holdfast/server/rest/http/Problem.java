@@ -49,6 +49,7 @@ public final class Problem extends RuntimeException {
           EtcdError.ROLLOUT_STATE,
           EtcdError.HISTORY_UNAVAILABLE,
           EtcdError.INVALID_APPLICATION,
+          EtcdError.UNDECLARED_PROFILE,
           EtcdError.APPLICATION_STATE,
           EtcdError.APPLICATION_CONFLICT,
           EtcdError.DRAFT_CONFLICT,

@@ -166,7 +166,6 @@ final class PreviewRun {
         preview.add(Finding.refusal(Kind.SPACE, "", "the store is full"));
       }
     }
-    warnOfProfiles(store, readable, request.options().prefix(), preview);
     revisions.add(new Revision(writes(held, changes), txn, preview, mayWrite));
     assume(valid, txn);
   }
@@ -189,21 +188,11 @@ final class PreviewRun {
         preview.add(Finding.refusal(Kind.OTHER, "", "the draft was rejected"));
       }
       reader.conflicts(readable).forEach(key -> preview.add(Drafts.conflict(key)));
-      warnOfProfiles(reader, readable, Optional.of(rollout.root()), preview);
       addApproval(rollout, steps.approval(reader, all, permissions::mayRead), preview);
     }
     List<Preview.Write> writes = readable.stream().map(one -> write(one, one.before())).toList();
     masked.addAll(MaskedKeys.among(secrets, who.caller(), Optional.of(rollout.root()), readable));
     revisions.add(new Revision(writes, transaction(preview, reader, checked), preview, mayWrite));
-  }
-
-  private void warnOfProfiles(
-      RolloutReader store, List<Change> changes, Optional<String> root, WritePreview preview) {
-    steps
-        .directory(store, who.caller())
-        .unknownProfiles()
-        .ofChanges(List.of(Change.asWrites(changes)), key -> Layer.of(key.toString(), root))
-        .forEach(text -> preview.add(new Finding(Kind.OTHER, false, "", "", text)));
   }
 
   private void addApproval(Rollout draft, Approval approval, WritePreview preview) {

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -101,6 +102,11 @@ final class RecordIndex implements AppliedListener {
    */
   boolean mayHaveDeadlines() {
     return readChanges != changes.get() || !deadlines.isEmpty();
+  }
+
+  /** Like {@link #mayHaveDeadlines}, for the temporary changes that match. */
+  boolean mayHaveDeadline(Predicate<Summary> wanted) {
+    return readChanges != changes.get() || deadlines.values().stream().anyMatch(wanted);
   }
 
   List<Summary> withDeadline(RolloutReader reader) {

@@ -1,9 +1,11 @@
 package io.holdfast.server.rollout.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.usecase.DeclaredProfiles;
 import io.holdfast.server.member.usecase.OutdatedInstances;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rollout.ChangeCodec;
@@ -91,6 +93,8 @@ record Restarting(StepRunner steps, RolloutReader reader) {
     Permissions permissions = steps.permissions(who.caller());
     permissions.auth().checkKeys(who.caller(), KeyRange.prefix(layer), AccessKind.READ);
     permissions.auth().checkKeys(who.caller(), KeyRange.prefix(layer), AccessKind.WRITE);
+    new DeclaredProfiles(steps.member(), steps.directories(), reader.view(), who.caller())
+        .requireForRead(place.withoutProfile(), Reach.profileOf(layer).stream().toList());
     long now = steps.nowMillis();
     Signature signature = Signature.of(permissions.auth(), who.caller());
     Rollout restart =

@@ -20,6 +20,7 @@ import io.holdfast.server.member.usecase.LayerRecord;
 import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.member.usecase.OtherMembers;
 import io.holdfast.server.member.usecase.OutdatedInstances;
+import io.holdfast.server.member.usecase.PendingRestores;
 import io.holdfast.server.member.usecase.RolloutActivity;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
@@ -277,6 +278,10 @@ public final class RolloutUseCases {
   /** Returns the check that keeps unapproved values from taking effect at a deadline. */
   public WriteCheck newDeadlineGuard() {
     return new DeadlineGuard(steps);
+  }
+
+  public PendingRestores pendingRestores() {
+    return new RestoreForecast(steps);
   }
 
   public DeadlineTimer deadlines() {

@@ -195,7 +195,12 @@ record Uploads(StepRunner steps) {
    */
   private static boolean isFinal(EtcdError error) {
     return switch (error) {
-      case INVALID_ROLLOUT, ROLLOUT_STATE, DRAFT_CONFLICT, APPROVAL_REQUIRED, SCHEMA_VIOLATION ->
+      case INVALID_ROLLOUT,
+          ROLLOUT_STATE,
+          DRAFT_CONFLICT,
+          APPROVAL_REQUIRED,
+          SCHEMA_VIOLATION,
+          UNDECLARED_PROFILE ->
           true;
       default -> false;
     };

@@ -61,7 +61,6 @@ public class PropertiesResource {
           List<String> unchecked,
       @Schema(description = "Whose rules apply: smallrye or spring. Absent if it is not known.")
           String dialect,
-      @Schema(description = "Such as a profile that does not exist.") List<String> warnings,
       @Schema(description = "The temporary changes that are not undone yet.")
           List<DeadlineBody> deadlines,
       @Schema(description = "The feature flags that the properties give. Absent if there are none.")
@@ -185,8 +184,7 @@ public class PropertiesResource {
                                     values(found, request),
                                     file.get(),
                                     Objects.requireNonNullElse(envPrefix, "")))
-                        .thenApply(
-                            written -> response(written, file.get(), found.getWarningsList())));
+                        .thenApply(written -> response(written, file.get())));
   }
 
   private CompletionStage<List<FeatureFlag>> flagsIn(PropertiesResponse found, boolean reveal) {
@@ -225,12 +223,11 @@ public class PropertiesResource {
                         .filter(any -> request.getReveal() || !one.getSecret())));
   }
 
-  private static Response response(
-      ValuesFile file, ValuesFile.Format format, List<String> warnings) {
+  private static Response response(ValuesFile file, ValuesFile.Format format) {
     String type =
         format == ValuesFile.Format.json ? ContentTypes.JSON : "text/plain; charset=utf-8";
     Response.ResponseBuilder response = Response.ok(Payload.text(type, file.text()));
-    Stream.concat(warnings.stream(), file.notes().stream())
+    file.notes().stream()
         .limit(NOTES_MAX)
         .map(note -> NoteHeader.encode(note, NOTE_CHARS_MAX))
         .forEach(note -> response.header(NoteHeader.NAME, note));
@@ -250,7 +247,6 @@ public class PropertiesResource {
             .toList(),
         List.copyOf(found.getUncheckedList()),
         emptyToNull(found.getDialect()),
-        List.copyOf(found.getWarningsList()),
         found.getDeadlinesList().stream().map(DeadlineBody::of).toList(),
         flags.isEmpty() ? null : flags);
   }

@@ -366,7 +366,6 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
           PropertyTable found = read.table();
           return PropertiesResponse.newBuilder()
               .setHeader(header)
-              .addAllWarnings(read.warnings())
               .addAllDeadlines(read.temporary().stream().map(SchemasGrpcService::deadline).toList())
               .addAllLayers(found.layers())
               .addAllUnreadableLayers(found.unreadableLayers())

@@ -17,9 +17,11 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.member.usecase.PendingRestores;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.schema.Catalog;
+import io.holdfast.server.schema.DocumentCheck;
 import io.holdfast.server.schema.FlagCheck;
 import io.holdfast.server.schema.FullCheck;
 import io.holdfast.server.schema.QuickCheck;
@@ -38,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -64,14 +67,16 @@ public final class SchemaCheck implements WriteCheck {
   private final MemberContext member;
   private final ClientWork work;
   private final SchemaCache cache;
+  private final Supplier<PendingRestores> restores;
   private final SchemaUpdates updates;
   private final SparseLog warnings = SparseLog.of(LOGGER);
   private final SparseLog rollbacks = SparseLog.of(LOGGER);
 
-  public SchemaCheck(Replica replica, SchemaCache cache) {
+  public SchemaCheck(Replica replica, SchemaCache cache, Supplier<PendingRestores> restores) {
     this.member = replica.context();
     this.work = replica.clientWork();
     this.cache = cache;
+    this.restores = restores;
     this.updates = new SchemaUpdates(member, cache);
     member.applier().addListener(updates);
     replica.heap().include(cache.index()::heapBytes);
@@ -83,25 +88,28 @@ public final class SchemaCheck implements WriteCheck {
       return next.proceed(request);
     }
     updates.includeCurrentBatch();
-    List<Write> writes = Write.outcomesOf(write, this::concerns);
+    Set<KeyRange> documents = DocumentCheck.concerned(write, member.store(), cache.index());
+    List<Write> writes = outcomesOf(write, documents);
     if (writes.isEmpty()) {
       return next.proceed(request);
     }
     if (request.preview().isPresent()) {
-      return preview(request, request.preview().get(), writes)
+      return preview(request, request.preview().get(), write, writes)
           .thenCompose(reported -> next.proceed(request));
     }
     Requester who = request.requester();
     Caller viewer = who.viewer();
     QuickCheck quick = new QuickCheck(cache, new Viewer(member.applier().auth(), viewer));
-    if (quick.accepts(writes)) {
+    if (mayBeQuick(write, documents) && quick.accepts(writes)) {
       quick.viewer().notes().forEach(who.notes());
       return next.proceed(request);
     }
     return work.admit(
             viewer,
             WriteCost.requestBytes(write),
-            () -> work.run(viewer, request::isGone, store -> checkFully(store, who, write)))
+            () ->
+                work.run(
+                    viewer, request::isGone, store -> checkFully(store, who, write, documents)))
         .thenCompose(
             checked -> {
               Caller author = judge(who, checked.results);
@@ -132,8 +140,18 @@ public final class SchemaCheck implements WriteCheck {
             });
   }
 
-  private boolean concerns(KeyRange written) {
-    return cache.index().concerns(written) || FlagCheck.concerns(cache.index(), written);
+  private List<Write> outcomesOf(Operation write, Set<KeyRange> documents) {
+    return Write.outcomesOf(
+        write,
+        keys ->
+            cache.index().concerns(keys)
+                || FlagCheck.concerns(cache.index(), keys)
+                || documents.contains(keys));
+  }
+
+  /** The quick check knows only the schemas and the present values. */
+  private boolean mayBeQuick(Operation write, Set<KeyRange> documents) {
+    return documents.isEmpty() && !restores.get().mayAffect(write);
   }
 
   /**
@@ -141,7 +159,7 @@ public final class SchemaCheck implements WriteCheck {
    * If the caller overrides the schemas, violations become warnings.
    */
   private CompletionStage<Void> preview(
-      WriteRequest request, WritePreview preview, List<Write> writes) {
+      WriteRequest request, WritePreview preview, Operation write, List<Write> writes) {
     Requester who = request.requester();
     return work.run(
             who.viewer(),
@@ -149,7 +167,8 @@ public final class SchemaCheck implements WriteCheck {
             store -> {
               Viewer viewer = new Viewer(member.applier().auth(), who.viewer(), preview::over);
               FullCheck check = new FullCheck(store, cache, viewer);
-              return Map.entry(check, check.ofWrites(writes));
+              return Map.entry(
+                  check, check.withRestores(check.ofWrites(writes), write, restores.get()));
             })
         .thenAccept(checked -> report(who, checked.getKey(), checked.getValue(), preview));
   }
@@ -218,15 +237,19 @@ public final class SchemaCheck implements WriteCheck {
         .toList();
   }
 
-  private Checked checkFully(StoreView store, Requester who, Operation write) {
+  private Checked checkFully(
+      StoreView store, Requester who, Operation write, Set<KeyRange> documents) {
     FullCheck check = new FullCheck(store, cache, Viewer.of(member.applier().auth(), who));
-    List<Write> writes = Write.outcomesOf(write, this::concerns);
+    List<Write> writes = outcomesOf(write, documents);
     // Try the quick check again. It may have failed only because the cache lacked data, which the
     // check of another write may have loaded since.
-    if (new QuickCheck(cache, check.viewer()).accepts(writes)) {
+    if (mayBeQuick(write, documents) && new QuickCheck(cache, check.viewer()).accepts(writes)) {
       return new Checked(List.of(), check.viewer(), Set.of());
     }
-    return new Checked(check.forWriter(writes), check.viewer(), check.deletedBy(writes));
+    return new Checked(
+        check.withRestores(check.forWriter(writes), write, restores.get()),
+        check.viewer(),
+        check.deletedBy(writes));
   }
 
   private void written(Caller caller, List<Write> writes, Set<String> deletedTargets) {

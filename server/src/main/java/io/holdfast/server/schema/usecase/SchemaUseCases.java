@@ -4,6 +4,7 @@ import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
@@ -19,6 +20,7 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.ClientWork;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.usecase.ApplicationDirectory;
+import io.holdfast.server.member.usecase.DeclaredProfiles;
 import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.OtherMembers;
 import io.holdfast.server.memory.ResponseMemory;
@@ -72,9 +74,8 @@ public record SchemaUseCases(
     SchemaCache cache,
     OtherMembers others,
     Optional<ResponseMemory> memory) {
-  /** An application's properties, with the warnings about the request. */
-  public record Properties(
-      PropertyTable table, List<TemporaryProperties> temporary, List<String> warnings) {}
+  /** An application's properties, with its temporary changes. */
+  public record Properties(PropertyTable table, List<TemporaryProperties> temporary) {}
 
   private static final long NEXT_SECONDS_DEFAULT = Duration.ofDays(1).toSeconds();
   private static final long NEXT_SECONDS_MAX = Duration.ofDays(90).toSeconds();
@@ -407,13 +408,13 @@ public record SchemaUseCases(
               .applier()
               .auth()
               .checkKeys(caller, KeyRange.prefix(place.target()), AccessKind.READ);
+          declaredProfiles(check, caller).requireForRead(place, profiles);
           ApplicationKeys resolved = check.resolve(place);
           PropertyTable table = check.table(resolved, profiles, assumed, maskEncrypted, expand);
           return new Properties(
               table,
               check.temporary(
-                  resolved, profiles, table, drafts.pendingRestores(check.store(), caller, place)),
-              check.directory().unknownProfiles().ofRead(place, profiles));
+                  resolved, profiles, table, drafts.pendingRestores(check.store(), caller, place)));
         });
   }
 
@@ -487,9 +488,23 @@ public record SchemaUseCases(
             read(
                 caller,
                 check -> {
-                  Planner planner = new Planner(check, options);
-                  return planner.ofChanges(steps).withNotes(planner.unknownProfiles(steps));
+                  if (options.applications().size() == 1) {
+                    ApplicationKeys place =
+                        new ApplicationKeys(
+                            options.prefix().orElse(Layer.DEFAULT_ROOT),
+                            options.applications().iterator().next());
+                    if (check.viewer().readsAnyKey(place)) {
+                      DeclaredProfiles declared = declaredProfiles(check, caller);
+                      options.profiles().forEach(list -> declared.requireForRead(place, list));
+                    }
+                  }
+                  return new Planner(check, options).ofChanges(steps);
                 }));
+  }
+
+  private DeclaredProfiles declaredProfiles(FullCheck check, Caller caller) {
+    return new DeclaredProfiles(
+        member, FullCheck.directories(member, cache), check.store(), caller);
   }
 
   private <T> CompletionStage<Response<T>> read(Caller caller, Function<FullCheck, T> reader) {

@@ -177,7 +177,7 @@ class PropertyTable {
   }
 
   #renderSummary() {
-    const {layers, unreadableLayers: unreadable, versions, mode, unchecked, warnings, properties, reports, elsewhere, seesReports} = this.#state;
+    const {layers, unreadableLayers: unreadable, versions, mode, unchecked, properties, reports, elsewhere, seesReports} = this.#state;
     const troubled = properties.filter(needsAttention).length;
     const fresh = element('div', {}, bar(
       element('span', {class: 'layers grow'}, quiet('Layers: '), layers.map((layer, at) =>
@@ -196,7 +196,6 @@ class PropertyTable {
     unchecked.length > 0 && element('details', {class: 'unchecked', open: this.#summary.querySelector('details')?.open},
       element('summary', {}, 'Checks that are off'), element('ul', {}, unchecked.map(reason => element('li', {}, reason)))),
     deadlineNotices(this.#state.deadlines ?? [], properties),
-    warnings.map(text => element('p', {class: 'notice warn'}, `${text}.`)),
     unreadable.length > 0 && element('p', {class: 'notice warn'}, `You cannot read ${unreadable.join(', ')}. The application may get other values from there.`));
     if (!fresh.isEqualNode(this.#summary.firstChild)) {
       fill(this.#summary, fresh);

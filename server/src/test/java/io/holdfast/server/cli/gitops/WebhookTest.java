@@ -315,11 +315,9 @@ class WebhookTest extends GitOpsFixture {
   @Test
   void aWebhookOfOneProfileHearsOfItAndOfTheBaseLayer() throws Exception {
     admin("application create only").exits(0);
-    set("only", "changed --profile=prdo")
-        .exits(0)
-        .says("no profile prdo; the profiles are dev, prod");
+    set("only", "changed --profile=prdo").exits(1).says("only has no profile prdo, only dev, prod");
     set("only", "changed --profile=*").exits(2);
-    set("only", "changed,completed --profile=prod").exits(0).omits("no profile");
+    set("only", "changed,completed --profile=prod").exits(0);
     put("only,dev/dev", "hunter");
     admin("draft create tried --application=only --profile=dev --set=tried=hunter").exits(0);
     admin("rollout start tried").exits(0);
