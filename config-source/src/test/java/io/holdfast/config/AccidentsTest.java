@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.Drivers;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.harness.RealStore;
@@ -233,7 +233,9 @@ class AccidentsTest extends ApplicationWithStore {
       String productionId = clusterId(connection);
       String stagingId = clusterId(other);
       set("holdfast.config.saved-values", "");
-      set("holdfast.config.url", store.url() + "," + staging.endpoint() + "?stickyHost=false&loadBalanceHosts=false");
+      set(
+          "holdfast.config.url",
+          store.url() + "," + staging.endpoint() + "?stickyHost=false&loadBalanceHosts=false");
       SmallRyeConfig unpinned = started();
 
       set("holdfast.config.store-name", "production");
@@ -267,11 +269,15 @@ class AccidentsTest extends ApplicationWithStore {
         Connection other = Drivers.connect(staging.url());
         Connection mixed =
             Drivers.connect(
-                store.url() + "," + staging.endpoint() + "?loadBalanceHosts=false&requestTimeout=3s")) {
+                store.url()
+                    + ","
+                    + staging.endpoint()
+                    + "?loadBalanceHosts=false&requestTimeout=3s")) {
       assertTrue(mixed.get("config/application/region").isPresent());
       store.kill();
       assertThrows(HoldfastException.class, () -> mixed.get("config/application/region"));
-      String refusal = assertThrows(HoldfastException.class, () -> mixed.put("a", "b")).getMessage();
+      String refusal =
+          assertThrows(HoldfastException.class, () -> mixed.put("a", "b")).getMessage();
       assertTrue(refusal.contains("another cluster"), refusal);
       assertTrue(other.get("a").isEmpty());
       store.restart();
@@ -284,7 +290,9 @@ class AccidentsTest extends ApplicationWithStore {
         Connection other = Drivers.connect(staging.url())) {
       other.put("config/demo/db/password", "canary-staging");
       set("holdfast.config.driver.followMembers", "true");
-      set("holdfast.config.url", store.url() + "," + staging.endpoint() + "?stickyHost=false&loadBalanceHosts=false");
+      set(
+          "holdfast.config.url",
+          store.url() + "," + staging.endpoint() + "?stickyHost=false&loadBalanceHosts=false");
       SmallRyeConfig first = started();
       await(() -> Files.exists(directory.resolve("saved.members")));
       end(first);

@@ -1,23 +1,23 @@
 package io.holdfast.driver.internal;
 
-import io.holdfast.driver.internal.settings.HostAndPort;
 import io.grpc.Status;
-import java.util.Set;
-import java.util.Collection;
-import io.holdfast.driver.internal.wire.ClusterIdentified;
-import io.holdfast.api.etcdserverpb.PutResponse;
-import io.holdfast.api.etcdserverpb.TxnResponse;
+import io.holdfast.api.etcdserverpb.AuthenticateResponse;
 import io.holdfast.api.etcdserverpb.DeleteRangeResponse;
 import io.holdfast.api.etcdserverpb.LeaseGrantResponse;
-import io.holdfast.api.etcdserverpb.AuthenticateResponse;
+import io.holdfast.api.etcdserverpb.PutResponse;
+import io.holdfast.api.etcdserverpb.TxnResponse;
+import io.holdfast.driver.internal.settings.HostAndPort;
+import io.holdfast.driver.internal.wire.ClusterIdentified;
 import io.holdfast.driver.shared.internal.ClusterListener;
+import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps a connection with its own cluster if its endpoints belong to several. The first cluster that
- * responds is its own. So is any later one at an address that its own has had, because a restored or
- * rebuilt cluster has a new ID. Thread-safe.
+ * Keeps a connection with its own cluster if its endpoints belong to several. The first cluster
+ * that responds is its own. So is any later one at an address that its own has had, because a
+ * restored or rebuilt cluster has a new ID. Thread-safe.
  */
 final class Clusters {
   static final int RANKS = 3;
@@ -144,8 +144,8 @@ final class Clusters {
 
   /**
    * Ranks an endpoint by the cluster that it belongs to; lower ranks are used first. Returns 0 for
-   * the preferred cluster or an unknown cluster ID, 2 for a foreign cluster or the one to avoid, and 1 for any
-   * other.
+   * the preferred cluster or an unknown cluster ID, 2 for a foreign cluster or the one to avoid,
+   * and 1 for any other.
    */
   int rank(Endpoint endpoint) {
     long id = idOf(endpoint);

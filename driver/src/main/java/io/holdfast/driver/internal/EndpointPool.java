@@ -1,6 +1,5 @@
 package io.holdfast.driver.internal;
 
-import java.util.Collection;
 import io.grpc.ManagedChannel;
 import io.holdfast.driver.internal.channel.ChannelFactory;
 import io.holdfast.driver.internal.failover.Backoff;
@@ -15,6 +14,7 @@ import io.holdfast.driver.internal.settings.SrvRecord;
 import io.holdfast.driver.internal.settings.TargetServerType;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.holdfast.driver.internal;
 
-import io.holdfast.driver.internal.failover.MemberEvent;
 import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.driver.Consistency;
@@ -16,6 +15,7 @@ import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.internal.failover.FailoverPolicy.Choice;
+import io.holdfast.driver.internal.failover.MemberEvent;
 import io.holdfast.driver.internal.observe.Observers;
 import io.holdfast.driver.internal.thread.SerialExecutor;
 import io.holdfast.driver.internal.wire.Changes;

@@ -1,7 +1,5 @@
 package io.holdfast.driver.internal;
 
-import io.holdfast.driver.internal.settings.HostAndPort;
-import java.util.Set;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -15,6 +13,7 @@ import io.holdfast.api.etcdserverpb.StatusResponse;
 import io.holdfast.driver.internal.failover.Backoff;
 import io.holdfast.driver.internal.failover.FailoverPolicy.Choice;
 import io.holdfast.driver.internal.failover.MemberEvent;
+import io.holdfast.driver.internal.settings.HostAndPort;
 import io.holdfast.driver.internal.settings.MemberAddresses;
 import io.holdfast.driver.internal.settings.MemberRole;
 import io.holdfast.driver.internal.settings.Settings;
@@ -22,6 +21,7 @@ import io.holdfast.driver.internal.settings.SrvLookup;
 import io.holdfast.driver.internal.settings.TargetServerType;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -186,7 +186,8 @@ final class MemberDiscovery {
               if (!clusters.admit(choice.member(), answer.getHeader().getClusterId())) {
                 return askForMembers(token, tries - 1);
               }
-              Set<HostAndPort> members = MemberAddresses.usable(answer.getMembersList(), caller.settings());
+              Set<HostAndPort> members =
+                  MemberAddresses.usable(answer.getMembersList(), caller.settings());
               clusters.addOwn(members);
               caller.endpoints().members(members);
               return CompletableFuture.completedFuture(true);

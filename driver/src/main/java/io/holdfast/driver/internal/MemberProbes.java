@@ -1,7 +1,5 @@
 package io.holdfast.driver.internal;
 
-import io.holdfast.driver.internal.settings.MemberAddresses;
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.holdfast.api.etcdserverpb.ClusterGrpc;
@@ -9,12 +7,14 @@ import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.MemberListRequest;
 import io.holdfast.api.etcdserverpb.StatusRequest;
 import io.holdfast.driver.internal.failover.FailoverPolicy;
+import io.holdfast.driver.internal.settings.MemberAddresses;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Sends the requests by which the failover policy tests a member. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // The futures can be ignored, because their callbacks
@@ -137,7 +137,8 @@ final class MemberProbes {
   }
 
   private void move(Endpoint target, long clusterId) {
-    if (caller.endpoints().clusters().admit(target, clusterId) && caller.endpoints().isPreferred(target)) {
+    if (caller.endpoints().clusters().admit(target, clusterId)
+        && caller.endpoints().isPreferred(target)) {
       policy.rebalance(target, System.nanoTime()).forEach(Endpoint::moveStreams);
     }
   }
@@ -160,7 +161,10 @@ final class MemberProbes {
         .whenComplete(
             (response, failure) -> {
               if (failure == null) {
-                caller.endpoints().clusters().addOwn(MemberAddresses.usable(response.getMembersList(), caller.settings()));
+                caller
+                    .endpoints()
+                    .clusters()
+                    .addOwn(MemberAddresses.usable(response.getMembersList(), caller.settings()));
               } else {
                 LOG.log(System.Logger.Level.DEBUG, "cannot list the members", failure);
               }

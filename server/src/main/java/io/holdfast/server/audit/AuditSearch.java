@@ -112,8 +112,12 @@ final class AuditSearch {
                     .filter(text -> hasRevisionWithin(text, fromRevision, toRevision))
                     .flatMap(AuditLine::parse)
                     .filter(record -> touches(record, key))
-                    .ifPresent(record -> {
- if (users.put(record.revision(), Author.of(record)) == null) { WorkMeter.hold(AUTHOR_BYTES); } }));
+                    .ifPresent(
+                        record -> {
+                          if (users.put(record.revision(), Author.of(record)) == null) {
+                            WorkMeter.hold(AUTHOR_BYTES);
+                          }
+                        }));
       }
     }
     return users;

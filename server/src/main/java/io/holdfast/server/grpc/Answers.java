@@ -1,6 +1,5 @@
 package io.holdfast.server.grpc;
 
-import io.holdfast.server.service.AuthService;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -8,6 +7,7 @@ import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.Response;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;

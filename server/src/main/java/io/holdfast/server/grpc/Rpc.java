@@ -40,7 +40,8 @@ public record Rpc(
 
   private static final Set<String> WRITES =
       Stream.concat(
-              Stream.of(KVGrpc.getPutMethod(), KVGrpc.getDeleteRangeMethod(), KVGrpc.getTxnMethod()),
+              Stream.of(
+                  KVGrpc.getPutMethod(), KVGrpc.getDeleteRangeMethod(), KVGrpc.getTxnMethod()),
               ALL.stream()
                   .filter(rpc -> !rpc.traits.contains(Trait.READ_ONLY))
                   .filter(rpc -> !rpc.privilege.equals(Optional.of(Privilege.AUDIT)))

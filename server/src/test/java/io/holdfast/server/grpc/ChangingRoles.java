@@ -37,7 +37,9 @@ public final class ChangingRoles implements AutoCloseable {
                 300,
                 4,
                 0,
-                jwt ? Optional.of(TestKeys.options(directory, SigningMethod.ES256)) : Optional.empty(),
+                jwt
+                    ? Optional.of(TestKeys.options(directory, SigningMethod.ES256))
+                    : Optional.empty(),
                 List.of()));
     auth = member.served().useCases().auth();
     auth.userAdd(Caller.CLUSTER, "root", PASSWORD, false)

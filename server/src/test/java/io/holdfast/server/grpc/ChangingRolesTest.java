@@ -3,12 +3,11 @@ package io.holdfast.server.grpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import org.junit.jupiter.api.Test;
-import io.grpc.stub.MetadataUtils;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.holdfast.api.etcdserverpb.AuthGrpc;
 import io.holdfast.api.etcdserverpb.AuthenticateRequest;
 import io.holdfast.api.etcdserverpb.KVGrpc;
@@ -18,6 +17,7 @@ import io.holdfast.driver.Drivers;
 import java.nio.file.Path;
 import java.util.Properties;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +64,10 @@ class ChangingRolesTest {
 
   private static void signInAndPut(ManagedChannel channel) {
     AuthenticateRequest root =
-        AuthenticateRequest.newBuilder().setName("root").setPassword(ChangingRoles.PASSWORD).build();
+        AuthenticateRequest.newBuilder()
+            .setName("root")
+            .setPassword(ChangingRoles.PASSWORD)
+            .build();
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),

@@ -45,8 +45,7 @@ final class EndpointCheck {
   private static final int TLS_HANDSHAKE = 0x16;
 
   /** The connection preface and an empty SETTINGS frame. */
-  private static final String HTTP2_PREFACE =
-      "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
+  private static final String HTTP2_PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0";
 
   private final Access access;
   private final int answerMillis;

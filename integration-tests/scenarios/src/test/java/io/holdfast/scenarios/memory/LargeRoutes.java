@@ -89,7 +89,9 @@ final class LargeRoutes {
         i -> "{\"format\":1,\"id\":\"" + i + "\",\"prefixes\":[\"config/thousand/\"]}");
     String schema =
         "{\"holdfastSchema\":1,\"application\":\"typed\",\"properties\":["
-            + list(100, i -> "{\"name\":\"p%d\",\"description\":\"%s\"}".formatted(i, "x".repeat(9000)))
+            + list(
+                100,
+                i -> "{\"name\":\"p%d\",\"description\":\"%s\"}".formatted(i, "x".repeat(9000)))
             + "]}";
     GrpcClient.withDeadline(SchemasGrpc.newBlockingStub(grpc.channel()))
         .set(
@@ -183,7 +185,9 @@ final class LargeRoutes {
   static List<Http> streams() {
     return List.of(
         get("/api/v1/watch?prefix=config/&revision=2"),
-        new Http("/v3/watch", "{\"create_request\":" + Json.of(WIDE.watch().setStartRevision(2).build()) + "}"),
+        new Http(
+            "/v3/watch",
+            "{\"create_request\":" + Json.of(WIDE.watch().setStartRevision(2).build()) + "}"),
         new Http("/v3/election/observe", Json.of(leader())));
   }
 
@@ -197,15 +201,40 @@ final class LargeRoutes {
     PlanOptions reveal = PlanOptions.newBuilder().setReveal(true).build();
     return List.of(
         new Rpc<>("/v3/kv/range", KVGrpc.getRangeMethod(), WIDE.range().build()),
-        new Rpc<>("/v3/kv/txn", KVGrpc.getTxnMethod(), TxnRequest.newBuilder().addSuccess(range).build()),
-        new Rpc<>("/v3/maintenance/snapshot", MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance()),
-        new Rpc<>("/v3/lease/timetolive", LeaseGrpc.getLeaseTimeToLiveMethod(), LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build()),
+        new Rpc<>(
+            "/v3/kv/txn", KVGrpc.getTxnMethod(), TxnRequest.newBuilder().addSuccess(range).build()),
+        new Rpc<>(
+            "/v3/maintenance/snapshot",
+            MaintenanceGrpc.getSnapshotMethod(),
+            SnapshotRequest.getDefaultInstance()),
+        new Rpc<>(
+            "/v3/lease/timetolive",
+            LeaseGrpc.getLeaseTimeToLiveMethod(),
+            LeaseTimeToLiveRequest.newBuilder().setID(LEASE).setKeys(true).build()),
         new Rpc<>("/v3/election/leader", ElectionGrpc.getLeaderMethod(), leader()),
-        new Rpc<>("/v3/holdfast/schema/properties", SchemasGrpc.getPropertiesMethod(), PropertiesRequest.newBuilder().setApplication("wide").build()),
-        new Rpc<>("/v3/holdfast/schema/list", SchemasGrpc.getListMethod(), SchemaListRequest.newBuilder().setTarget("config/typed/").build()),
-        new Rpc<>("/v3/holdfast/schema/plan", SchemasGrpc.getPlanMethod(), PlanRequest.newBuilder().setOptions(reveal).addSteps(PlanStep.newBuilder().addAllChanges(deletions())).build()),
-        new Rpc<>("/v3/holdfast/rollout/diff", RolloutsGrpc.getDiffMethod(), DraftDiffRequest.newBuilder().setName(DRAFT).setReveal(true).build()),
-        new Rpc<>("/v3/holdfast/history/list", HistoryGrpc.getListMethod(), HistoryListRequest.newBuilder().setScope(scope).setReveal(true).build()));
+        new Rpc<>(
+            "/v3/holdfast/schema/properties",
+            SchemasGrpc.getPropertiesMethod(),
+            PropertiesRequest.newBuilder().setApplication("wide").build()),
+        new Rpc<>(
+            "/v3/holdfast/schema/list",
+            SchemasGrpc.getListMethod(),
+            SchemaListRequest.newBuilder().setTarget("config/typed/").build()),
+        new Rpc<>(
+            "/v3/holdfast/schema/plan",
+            SchemasGrpc.getPlanMethod(),
+            PlanRequest.newBuilder()
+                .setOptions(reveal)
+                .addSteps(PlanStep.newBuilder().addAllChanges(deletions()))
+                .build()),
+        new Rpc<>(
+            "/v3/holdfast/rollout/diff",
+            RolloutsGrpc.getDiffMethod(),
+            DraftDiffRequest.newBuilder().setName(DRAFT).setReveal(true).build()),
+        new Rpc<>(
+            "/v3/holdfast/history/list",
+            HistoryGrpc.getListMethod(),
+            HistoryListRequest.newBuilder().setScope(scope).setReveal(true).build()));
   }
 
   static Rpc<?> rangeStream() {

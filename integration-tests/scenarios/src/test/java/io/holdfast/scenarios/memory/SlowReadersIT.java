@@ -3,9 +3,9 @@ package io.holdfast.scenarios.memory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
 import io.holdfast.scenarios.memory.LargeRoutes.Http;
 import io.holdfast.scenarios.memory.LargeRoutes.Rpc;
-import com.google.protobuf.Message;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
@@ -42,7 +42,12 @@ class SlowReadersIT {
 
   @TempDir static Path directory;
 
-  @RegisterExtension static final SmallMember MEMBER = new SmallMember(() -> directory, () -> List.of("--audit-log", directory.resolve("audit.log").toString())).withFullJit();
+  @RegisterExtension
+  static final SmallMember MEMBER =
+      new SmallMember(
+              () -> directory,
+              () -> List.of("--audit-log", directory.resolve("audit.log").toString()))
+          .withFullJit();
 
   /**
    * Whether the crowd has filled the memory budget. Its clients then leave once they are served,
@@ -59,26 +64,63 @@ class SlowReadersIT {
 
   static Stream<Http> http() {
     return Stream.concat(
-        LargeRoutes.http().stream(), LargeRoutes.rpcs().stream().map(Rpc::overHttp)).filter(SlowReadersIT::only);
+            LargeRoutes.http().stream(), LargeRoutes.rpcs().stream().map(Rpc::overHttp))
+        .filter(SlowReadersIT::only);
   }
 
   static Stream<Rpc<?>> rpcs() {
-    return Stream.concat(LargeRoutes.rpcs().stream(), Stream.of(LargeRoutes.rangeStream())).filter(SlowReadersIT::only);
+    return Stream.concat(LargeRoutes.rpcs().stream(), Stream.of(LargeRoutes.rangeStream()))
+        .filter(SlowReadersIT::only);
   }
 
-  static boolean only(Object o) { return o.toString().matches(".*(" + System.getProperty("only", "") + ").*"); } // TEMP
+  static boolean only(Object o) {
+    return o.toString().matches(".*(" + System.getProperty("only", "") + ").*");
+  } // TEMP
+
   long t0; // TEMP
-  @RegisterExtension static final org.junit.jupiter.api.extension.TestWatcher W = new org.junit.jupiter.api.extension.TestWatcher() { public void testFailed(org.junit.jupiter.api.extension.ExtensionContext c, Throwable e) { String s = e.toString().replace('\n', ' '); System.out.println("TIME FAILED " + s.substring(0, Math.min(600, s.length()))); } }; // TEMP
-  @BeforeEach void t0() { t0 = System.nanoTime(); } // TEMP
-  @org.junit.jupiter.api.AfterEach void t1(org.junit.jupiter.api.TestInfo i) { System.out.println("TIME " + (System.nanoTime() - t0) / 1000000 + " " + i.getDisplayName().substring(0, Math.min(90, i.getDisplayName().length())) + " alive=" + MEMBER.process().isAlive()); } // TEMP
+
+  @RegisterExtension
+  static final org.junit.jupiter.api.extension.TestWatcher W =
+      new org.junit.jupiter.api.extension.TestWatcher() {
+        public void testFailed(org.junit.jupiter.api.extension.ExtensionContext c, Throwable e) {
+          String s = e.toString().replace('\n', ' ');
+          System.out.println("TIME FAILED " + s.substring(0, Math.min(600, s.length())));
+        }
+      }; // TEMP
+
+  @BeforeEach
+  void t0() {
+    t0 = System.nanoTime();
+  } // TEMP
+
+  @org.junit.jupiter.api.AfterEach
+  void t1(org.junit.jupiter.api.TestInfo i) {
+    System.out.println(
+        "TIME "
+            + (System.nanoTime() - t0) / 1000000
+            + " "
+            + i.getDisplayName().substring(0, Math.min(90, i.getDisplayName().length()))
+            + " alive="
+            + MEMBER.process().isAlive());
+  } // TEMP
 
   @Test
   void everyRouteIsTestedOrKnownToNeedNoTest() throws IOException {
     Set<String> unknown = new TreeSet<>();
     for (String description : List.of("/api/v1/openapi.json", "/v3/openapi.json")) {
-      MEMBER.web().get(description).json().path("paths").properties()
-          .forEach(path -> path.getValue().fieldNames().forEachRemaining(
-              method -> unknown.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
+      MEMBER
+          .web()
+          .get(description)
+          .json()
+          .path("paths")
+          .properties()
+          .forEach(
+              path ->
+                  path.getValue()
+                      .fieldNames()
+                      .forEachRemaining(
+                          method ->
+                              unknown.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
     }
     unknown.removeIf(route -> route.startsWith("PARAMETERS "));
     assertTrue(unknown.contains("GET /api/v1/properties"), unknown::toString);
@@ -87,7 +129,9 @@ class SlowReadersIT {
     }
     Stream.concat(http(), LargeRoutes.streams().stream())
         .map(request -> request.toString().replaceFirst("\\?.*", ""))
-        .forEach(tested -> unknown.removeIf(route -> tested.matches(route.replaceAll("\\{\\w+}", ".+"))));
+        .forEach(
+            tested ->
+                unknown.removeIf(route -> tested.matches(route.replaceAll("\\{\\w+}", ".+"))));
     assertEquals(Set.of(), unknown, "add these routes to LargeRoutes or to other-routes.txt");
   }
 
@@ -98,7 +142,10 @@ class SlowReadersIT {
     WebClient.Response alone =
         request.body().isEmpty()
             ? web.get(request.path())
-            : Waiting.result(web.send(web.postRequest(request.path(), HttpRequest.BodyPublishers.ofString(request.body()))));
+            : Waiting.result(
+                web.send(
+                    web.postRequest(
+                        request.path(), HttpRequest.BodyPublishers.ofString(request.body()))));
     System.out.println("SIZE " + alone.bytes()); // TEMP
     assertTrue(alone.bytes() > LARGE_BYTES, request + " returns only " + alone.bytes() + " bytes");
     assertPutsGoOn(() -> stall(request, READERS, () -> filled));
@@ -116,7 +163,8 @@ class SlowReadersIT {
     assertPutsGoOn(
         () -> {
           StalledCalls calls =
-              StalledCalls.reading(MEMBER.process(), READERS, rpc.method(), rpc.request(), () -> filled);
+              StalledCalls.reading(
+                  MEMBER.process(), READERS, rpc.method(), rpc.request(), () -> filled);
           calls.assertServedOrRefused();
           return calls;
         });
@@ -142,10 +190,14 @@ class SlowReadersIT {
     Stream.generate(() -> MEMBER.web().getAsync(LargeRoutes.THOUSAND_PROPERTIES))
         .limit(1000)
         .toList()
-        .forEach(response -> assertEquals(1000, Waiting.result(response).json().at("/propertySources/0/source").size()));
+        .forEach(
+            response ->
+                assertEquals(
+                    1000, Waiting.result(response).json().at("/propertySources/0/source").size()));
   }
 
-  private static StalledSockets stall(Http request, int count, BooleanSupplier leave) throws IOException {
+  private static StalledSockets stall(Http request, int count, BooleanSupplier leave)
+      throws IOException {
     return StalledSockets.send(MEMBER.process(), count, request.path(), request.body(), leave);
   }
 

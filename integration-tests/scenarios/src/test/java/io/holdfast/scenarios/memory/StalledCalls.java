@@ -59,7 +59,11 @@ final class StalledCalls implements StalledClients {
    * @param leave whether the calls that have been served are canceled, to make room for the rest
    */
   static <Q> StalledCalls reading(
-      MemberProcess member, int count, MethodDescriptor<Q, ?> method, Q request, BooleanSupplier leave) {
+      MemberProcess member,
+      int count,
+      MethodDescriptor<Q, ?> method,
+      Q request,
+      BooleanSupplier leave) {
     StalledCalls stalled = new StalledCalls(member);
     for (int i = 0; i < count; i++) {
       stalled.start(method, request).halfClose();
@@ -106,8 +110,10 @@ final class StalledCalls implements StalledClients {
 
           @Override
           public void onClose(Status status, Metadata trailers) {
-            if (status.getCode() != Status.Code.CANCELLED || !LEFT.equals(status.getDescription())) {
- ends.add(status); }
+            if (status.getCode() != Status.Code.CANCELLED
+                || !LEFT.equals(status.getDescription())) {
+              ends.add(status);
+            }
             answered.add(call);
           }
         },

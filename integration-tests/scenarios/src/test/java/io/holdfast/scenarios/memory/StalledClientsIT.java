@@ -64,7 +64,13 @@ class StalledClientsIT {
 
   @Test
   void unreadGrpcRanges() {
-    assertOthersAreServed(StalledCalls.reading(MEMBER.process(), READERS, KVGrpc.getRangeMethod(), UNREAD.range().build(), () -> false));
+    assertOthersAreServed(
+        StalledCalls.reading(
+            MEMBER.process(),
+            READERS,
+            KVGrpc.getRangeMethod(),
+            UNREAD.range().build(),
+            () -> false));
   }
 
   @Test

@@ -26,7 +26,8 @@ final class StalledSockets implements StalledClients {
   private final List<Socket> sockets = new ArrayList<>();
   private final List<Socket> served = new ArrayList<>();
 
-  private StalledSockets(MemberProcess member, int count, String request, BooleanSupplier leave) throws IOException {
+  private StalledSockets(MemberProcess member, int count, String request, BooleanSupplier leave)
+      throws IOException {
     URI address = URI.create("http://" + member.endpoint());
     for (int i = 0; i < count; i++) {
       Socket socket = new Socket();
@@ -86,7 +87,8 @@ final class StalledSockets implements StalledClients {
   static StalledSockets send(
       MemberProcess member, int count, String path, String json, BooleanSupplier leave)
       throws IOException {
-    String request = json.isEmpty() ? head(member, "GET", path) + "\r\n" : postText(member, path, json);
+    String request =
+        json.isEmpty() ? head(member, "GET", path) + "\r\n" : postText(member, path, json);
     return new StalledSockets(member, count, request, leave);
   }
 

@@ -319,7 +319,7 @@ public final class Flags {
           new FlagType.Text("group=role,..."),
           "",
           "Mapping from OIDC groups to roles. Unmapped groups grant nothing. Write a group with"
- + " commas or equals signs in double quotes.");
+              + " commas or equals signs in double quotes.");
   public static final Flag OIDC_GROUPS_CLAIM =
       used(
           Group.SECURITY,

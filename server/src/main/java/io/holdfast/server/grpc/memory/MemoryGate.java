@@ -40,9 +40,11 @@ public final class MemoryGate implements ServerInterceptor {
    *
    * @param mayWait whether a method's calls can block indefinitely, such as while another client
    *     holds a lock; these calls count against the limit on open watches
-   * @param mayWrite whether a method's calls may have changed something when their response is ready
+   * @param mayWrite whether a method's calls may have changed something when their response is
+   *     ready
    */
-  public MemoryGate(Predicate<MethodDescriptor<?, ?>> mayWait, Predicate<MethodDescriptor<?, ?>> mayWrite) {
+  public MemoryGate(
+      Predicate<MethodDescriptor<?, ?>> mayWait, Predicate<MethodDescriptor<?, ?>> mayWrite) {
     this.mayWrite = mayWrite;
     this.mayWait = mayWait;
   }

@@ -1,6 +1,5 @@
 package io.holdfast.server.member.usecase;
 
-import java.util.UUID;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.error.EtcdError;
@@ -8,6 +7,7 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.token.Claims;
 import io.holdfast.server.token.SignedTokens;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -40,7 +40,6 @@ record LeaseUseCases(
   /** The memory of one lease in a list: its boxed ID, its message and its encoding. */
   private static final long LISTED_LEASE_BYTES = 80;
 
-
   @Override
   public LeaseService as(Caller other) {
     return other.equals(caller)

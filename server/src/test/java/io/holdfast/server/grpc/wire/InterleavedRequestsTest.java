@@ -89,7 +89,8 @@ class InterleavedRequestsTest {
     return ClientListener.start(
         ListenerOptions.defaults(
             List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))),
-        List.of(ServerInterceptors.intercept(store, new MemoryGate(method -> false, method -> true))),
+        List.of(
+            ServerInterceptors.intercept(store, new MemoryGate(method -> false, method -> true))),
         List.of(),
         () -> budget);
   }
