@@ -18,6 +18,7 @@ import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.access.Terminal;
 import io.holdfast.server.cli.content.ExpandedSecrets;
 import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.content.StoredExpressions;
 import io.holdfast.server.cli.content.Notes;
 import io.holdfast.server.cli.plan.RestartAdvice;
 import java.io.IOException;
@@ -114,6 +115,7 @@ public final class PutCommand implements Callable<Integer>, Step {
   }
 
   private void warn(Connection store, Bytes content) {
+    StoredExpressions.check(key, content.asUtf8(), literal, this::note);
     if (!literal) {
       ExpandedSecrets.check(store, key, content, "put --literal", this::note);
     } else if (value == null

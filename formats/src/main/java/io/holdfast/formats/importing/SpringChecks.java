@@ -5,6 +5,7 @@ import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.schema.SpelText;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
@@ -31,16 +32,9 @@ final class SpringChecks {
       Pattern.compile(
           "spring\\.(?:profiles\\.(?:active|default|include|group)|config\\.import)(?![\\w-])");
 
-  /**
-   * Matches {@code #{null}}, alone or as the default in {@code ${name:#{null}}}. It is the only
-   * SpEL expression that the Spring Boot starter accepts in a stored value.
-   */
-  private static final Pattern NULL = Pattern.compile("(?:\\$\\{[^{}:]++:)*+#\\{null\\}++");
-
   private static final String EXPRESSION =
       " contains #{, and Spring Boot rejects a stored expression in @Value; replace it with its"
-          + " result, or list the property in the"
-          + " application's holdfast.config.allow-expressions";
+          + " result, or " + SpelText.ALLOW_IT;
 
   private SpringChecks() {}
 
@@ -103,8 +97,7 @@ final class SpringChecks {
   private static void checkExpressions(List<Section> read, Warnings warnings) {
     List<Entry> found =
         entries(read)
-            .filter(entry -> entry.value().toString().contains("#{"))
-            .filter(entry -> !NULL.matcher(entry.value().toString()).matches())
+            .filter(entry -> SpelText.hasExpression(entry.value().toString()))
             .toList();
     // If many properties contain a SpEL expression, give each the same warning, which names several
     // of them. Equal warnings are merged, so the user sees one line instead of many.

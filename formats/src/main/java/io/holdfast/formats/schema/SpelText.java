@@ -23,6 +23,19 @@ public final class SpelText {
    */
   public static final String NULL = "#{null}";
 
+  /** The setting with which Spring's Config Server client allows expressions in stored values. */
+  public static final String CLIENT_SETTING =
+      "spring.cloud.config.headers.holdfast-allow-expressions";
+
+  /** Says where applications allow an expression, worded as the last of several remedies. */
+  public static final String ALLOW_IT =
+      "list the property in the application's holdfast.config.allow-expressions, or a Config Server"
+          + " client's "
+          + CLIENT_SETTING;
+
+  /** Matches {@link #NULL}, alone or as the default in {@code ${name:#{null}}}. */
+  private static final Pattern ONLY_NULL = Pattern.compile("(?:\\$\\{[^{}:]++:)*+#\\{null\\}++");
+
   /** Why Spring would execute a stored value as SpEL code instead of treating it as data. */
   public enum Cause {
     EXPRESSION("contains a SpEL expression"),
@@ -85,6 +98,11 @@ public final class SpelText {
     this.text = text;
     this.stored = stored;
     this.literal = literal;
+  }
+
+  /** Whether a value has an expression other than {@link #NULL}, before references are expanded. */
+  public static boolean hasExpression(String value) {
+    return value.contains("#{") && !ONLY_NULL.matcher(value).matches();
   }
 
   /**

@@ -18,6 +18,7 @@ import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.QueryParam;
@@ -56,6 +57,7 @@ public class ConfigServerResource {
   private Selection asked;
   private boolean forSpring;
   private boolean resolvePlaceholders;
+  private String allowedExpressions;
   private PrefixReader reader;
 
   @GET
@@ -80,7 +82,15 @@ public class ConfigServerResource {
       @QueryParam("resolvePlaceholders")
           @DefaultValue("true")
           @Parameter(description = "In a file, expand references such as ${db.host}.")
-          boolean resolvePlaceholders) {
+          boolean resolvePlaceholders,
+      @HeaderParam(ExpressionGuard.HEADER)
+          @DefaultValue("")
+          @Parameter(
+              description =
+                  "The comma-separated properties whose values Spring's client may run as SpEL, or"
+                      + " true for all.")
+          String allowedExpressions) {
+    this.allowedExpressions = allowedExpressions;
     exchange.setHeader("Cache-Control", "no-store");
     this.resolvePlaceholders = resolvePlaceholders;
     asked = Selection.of(path);
@@ -140,6 +150,9 @@ public class ConfigServerResource {
       return new Round(complete, Optional.empty());
     }
     List<Property> properties = resolved.properties();
+    if (forSpring && asked.file().isEmpty()) {
+      new ExpressionGuard(resolved.config()).check(properties, allowedExpressions);
+    }
     String body =
         asked.file().isPresent()
             ? Bodies.file(

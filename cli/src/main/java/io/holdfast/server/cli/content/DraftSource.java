@@ -93,10 +93,13 @@ public final class DraftSource {
         plans.get(0).notes().forEach(text -> note(ImportedFile.label(file) + ": " + text));
       }
       Folder layer = layer(target);
-      for (String assignment : literal ? List.<String>of() : set) {
+      for (String assignment : set) {
         String[] parts = assignment.split("=", 2);
-        ExpandedSecrets.check(
-            store, layer.path() + parts[0], Bytes.utf8(parts[1]), "--literal", this::note);
+        String key = layer.path() + parts[0];
+        StoredExpressions.check(key, parts[1], literal, this::note);
+        if (!literal) {
+          ExpandedSecrets.check(store, key, Bytes.utf8(parts[1]), "--literal", this::note);
+        }
       }
       Map<Bytes, KeyContent> stored = unset.isEmpty() ? Map.of() : layer.read(store, 0);
       Dialect dialect =
