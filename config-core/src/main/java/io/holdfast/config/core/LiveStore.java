@@ -171,24 +171,16 @@ public abstract class LiveStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Fails the start if it would lack the entries of a document. The attempt has begun by now, so
-   * that the next one can fall back to the last good start.
-   */
+  /** Runs after the attempt has begun, so that the next one can use the last good start. */
   private void requireDocuments() {
-    Optional<Map.Entry<String, String>> lost;
+    Optional<String> lost;
     synchronized (keys) {
-      lost =
-          overlays.problems().entrySet().stream()
-              .filter(problem -> keys.isLostDocument(problem.getKey()))
-              .min(Map.Entry.comparingByKey());
+      lost = overlays.lostDocument();
     }
     if (lost.isPresent() && attempt().filter(StartAttempt::isFallback).isEmpty()) {
       close();
       attempt().ifPresent(one -> one.stop(false));
-      throw new IllegalStateException(
-          "cannot read the key %1$s in the configuration store: %2$s. Store a corrected file with holdfast put %1$s < FILE"
-              .formatted(lost.get().getKey(), lost.get().getValue()));
+      throw new IllegalStateException(lost.get());
     }
   }
 
@@ -324,17 +316,10 @@ public abstract class LiveStore implements AutoCloseable {
     }
     snapshot = saved.get().snapshot();
     told = snapshot;
-    contact.missingAtStart();
     String ifSlow = loadedOrRefused.getCount() > 0 ? StatusTracker.RAISE_TIMEOUT : "";
-    LOG.log(
-        System.Logger.Level.WARNING,
-        "the configuration store at {0} {4}; starting from the local cache of"
-            + " revision {1}, written at {2}: {3}",
-        endpoints,
-        Long.toString(snapshot.revision()),
-        saved.get().at(),
-        lastFailure.map(Throwable::getMessage).orElse("timed out") + advice().orElse(ifSlow),
-        wrongStore.isPresent() ? "is ignored" : StatusTracker.describe(lastFailure));
+    String state = wrongStore.isPresent() ? "is ignored" : StatusTracker.describe(lastFailure);
+    String cause = lastFailure.map(Throwable::getMessage).orElse("timed out");
+    contact.startFromCache(endpoints + " " + state, saved.get(), cause + advice().orElse(ifSlow));
     return true;
   }
 

@@ -84,8 +84,24 @@ final class StatusTracker {
   }
 
   /** Records that the application starts without the store. */
-  synchronized void missingAtStart() {
+  private synchronized void missingAtStart() {
     missingAtStart = true;
+  }
+
+  /**
+   * Records and logs a start from the local cache.
+   *
+   * @param store the store's endpoints and its state
+   */
+  void startFromCache(String store, SavedValues.Saved cache, String cause) {
+    missingAtStart();
+    LOG.log(
+        System.Logger.Level.WARNING,
+        "the configuration store at {0}; starting from the local cache of revision {1}, written at {2}: {3}",
+        store,
+        Long.toString(cache.snapshot().revision()),
+        cache.at(),
+        cause);
   }
 
   synchronized boolean isConnected() {

@@ -15,7 +15,6 @@ import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.internal.failover.FailoverPolicy.Choice;
-import io.holdfast.driver.internal.failover.MemberEvent;
 import io.holdfast.driver.internal.observe.Observers;
 import io.holdfast.driver.internal.thread.SerialExecutor;
 import io.holdfast.driver.internal.wire.Changes;
@@ -338,8 +337,7 @@ final class ManagedWatch implements Watch {
       return;
     }
     if (!caller.endpoints().clusters().admit(from.endpoint(), message.header().getClusterId())) {
-      from.cancel();
-      from.endpoint().report(MemberEvent.FAILED);
+      from.leaveMember();
       broken(from, Clusters.FOREIGN);
     } else if (knownStore.isOther(message.header())) {
       replaced(from);

@@ -231,6 +231,12 @@ final class WatchStream extends ClientCall.Listener<InputStream> implements Endp
     call.request(1);
   }
 
+  /** Ends the stream, and has the next one prefer another member. */
+  void leaveMember() {
+    cancel();
+    endpoint().report(MemberEvent.FAILED);
+  }
+
   void cancel() {
     synchronized (this) {
       cancelled = true;

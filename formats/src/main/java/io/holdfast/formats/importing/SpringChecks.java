@@ -34,7 +34,8 @@ final class SpringChecks {
 
   private static final String EXPRESSION =
       " contains #{, and Spring Boot rejects a stored expression in @Value; replace it with its"
-          + " result, or " + SpelText.ALLOW_IT;
+          + " result, or "
+          + SpelText.ALLOW_IT;
 
   private SpringChecks() {}
 
@@ -96,9 +97,7 @@ final class SpringChecks {
 
   private static void checkExpressions(List<Section> read, Warnings warnings) {
     List<Entry> found =
-        entries(read)
-            .filter(entry -> SpelText.hasExpression(entry.value().toString()))
-            .toList();
+        entries(read).filter(entry -> SpelText.hasExpression(entry.value().toString())).toList();
     // If many properties contain a SpEL expression, give each the same warning, which names several
     // of them. Equal warnings are merged, so the user sees one line instead of many.
     String all = "each of " + ShortList.of(found.stream().map(Entry::name).toList(), NAMES_MAX);

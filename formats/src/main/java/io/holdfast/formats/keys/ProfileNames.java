@@ -37,6 +37,11 @@ public final class ProfileNames {
     return name.startsWith("%");
   }
 
+  /** Returns whether any part of a key may have a profile prefix. It does not parse the key. */
+  public static boolean mayBeIn(String key) {
+    return key.contains(MARK);
+  }
+
   /** Adds a profile prefix to a property name, giving {@code %profile.name}. */
   public static String under(String profile, String name) {
     return "%" + profile + "." + name;

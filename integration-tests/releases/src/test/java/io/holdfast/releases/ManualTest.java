@@ -23,7 +23,7 @@ class ManualTest {
     Files.createDirectories(root.resolve("docs/adr"));
     Files.createDirectories(root.resolve("examples"));
     Files.writeString(root.resolve("README.md"), "Prose, `--in-span`\n```sh\nIn_Block\n```\nprose");
-    Files.writeString(root.resolve("docs/adr/1.md"), "`internal`");
+    Files.writeString(root.resolve("docs/adr").resolve("1.md"), "`internal`");
     Files.writeString(root.resolve("examples/A.java"), "example");
     Manual.of(root).write(root.resolve("words.txt"));
     assertEquals(

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps stored values that Spring would run as SpEL from its Config Server client, unless the client
- * allows them. The client expands references first, so values that only together open an expression
- * or a further reference count too. Not thread-safe.
+ * Keeps stored values that Spring would run as SpEL from its Config Server client, unless the
+ * client allows them. The client expands references first, so values that only together open an
+ * expression or a further reference count too. Not thread-safe.
  */
 final class ExpressionGuard {
   static final String HEADER = "Holdfast-Allow-Expressions";
@@ -45,7 +45,10 @@ final class ExpressionGuard {
 
     static Shape of(String plain) {
       return new Shape(
-          plain.isEmpty(), plain.startsWith("{"), plain.endsWith("#") || plain.endsWith("$"), false);
+          plain.isEmpty(),
+          plain.startsWith("{"),
+          plain.endsWith("#") || plain.endsWith("$"),
+          false);
     }
 
     Shape or(Shape other) {

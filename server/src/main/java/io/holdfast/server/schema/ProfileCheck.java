@@ -71,7 +71,7 @@ record ProfileCheck(FeatureContext context) implements WriteCheck {
   private static boolean mayNameProfile(Command.Put put) {
     String key = put.key().toString();
     return Layer.hasProfile(key)
-        || key.indexOf('%') >= 0
+        || ProfileNames.mayBeIn(key)
         || key.startsWith(Webhook.DEFINITIONS)
         || DocumentCheck.isDocument(put);
   }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A member with authentication whose roles change as they do while applications are created back to
@@ -27,7 +28,7 @@ public final class ChangingRoles implements AutoCloseable {
   private final LiveMember member;
   private final AuthService auth;
   private final CompletableFuture<Void> changes;
-  private volatile boolean closed;
+  private final AtomicLong roundsLeft = new AtomicLong(Long.MAX_VALUE);
 
   public ChangingRoles(Path directory, boolean jwt) throws Exception {
     member =
@@ -51,7 +52,7 @@ public final class ChangingRoles implements AutoCloseable {
   }
 
   private void change() {
-    while (!closed) {
+    while (roundsLeft.getAndDecrement() > 0) {
       CompletionStage<?> steps =
           member
               .served()
@@ -69,6 +70,10 @@ public final class ChangingRoles implements AutoCloseable {
     }
   }
 
+  void stopAfter(int rounds) {
+    roundsLeft.set(rounds);
+  }
+
   public InetSocketAddress address() {
     return member.address();
   }
@@ -79,7 +84,7 @@ public final class ChangingRoles implements AutoCloseable {
 
   @Override
   public void close() throws Exception {
-    closed = true;
+    stopAfter(0);
     try {
       changes.get();
     } finally {

@@ -37,6 +37,10 @@ class ChangingRolesTest {
     properties.setProperty("password", ChangingRoles.PASSWORD);
     properties.setProperty("requestTimeout", "120s");
     try (ChangingRoles store = new ChangingRoles(directory, jwt)) {
+      if (jwt) {
+        // As in etcd, each change outdates a signed token, so the driver has to outlast them.
+        store.stopAfter(40);
+      }
       for (int i = 0; i < 2; i++) {
         try (Connection connection = Drivers.connect("etcd://" + store.endpoint(), properties)) {
           connection.put("key", "value " + i);

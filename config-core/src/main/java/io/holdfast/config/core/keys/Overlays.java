@@ -134,6 +134,17 @@ public final class Overlays {
     return keys.sizeWith(claims);
   }
 
+  /** Returns the error for a start that would lack all entries of an unreadable document. */
+  public Optional<String> lostDocument() {
+    return problems().entrySet().stream()
+        .filter(problem -> keys.isLostDocument(problem.getKey()))
+        .min(Map.Entry.comparingByKey())
+        .map(
+            lost ->
+                "cannot read the key %1$s in the configuration store: %2$s. Store a corrected file with holdfast put %1$s < FILE"
+                    .formatted(lost.getKey(), lost.getValue()));
+  }
+
   /**
    * Returns the reason for each key whose value cannot be read as properties. This covers both the
    * stored keys and those that rollouts apply on top of them.
