@@ -1,5 +1,6 @@
 package io.holdfast.server.application;
 
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.holdfastpb.ApplicationCoordinationRequest;
 import io.holdfast.api.holdfastpb.ApplicationCoordinationResponse;
@@ -75,7 +76,7 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
           new Requester(
               caller,
               WriteHeaders.exemptions(),
-              () -> false,
+              Context.current()::isCancelled,
               caller,
               WriteHeaders.notes(),
               message),
@@ -123,7 +124,11 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
           .thenApply(done -> ApplicationCreateResponse.newBuilder().addAllFindings(invalid.all()));
     }
     return planCreation(call.who, call.memory, valid.get())
-        .thenCompose(creation -> create(call.who, valid.get(), creation, CREATION_ATTEMPTS_MAX));
+        .thenCompose(
+            creation -> {
+              Steps.requireClient(call.who);
+              return create(call.who, valid.get(), creation, CREATION_ATTEMPTS_MAX);
+            });
   }
 
   private CompletionStage<Creation> planCreation(
@@ -410,11 +415,10 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
                 : request.getMessage(),
             planned.body().writes(),
             List.copyOf(response.getSecretKeysList()));
-    return context
-        .useCases()
-        .extensions()
-        .get(DraftService.class)
-        .create(call.who.fenced(planned.body().fence()), proposal)
+    DraftService drafts = context.useCases().extensions().get(DraftService.class);
+    Steps.requireClient(call.who);
+    return steps
+        .run(call.who.fenced(planned.body().fence()), current -> drafts.create(current, proposal))
         .thenApply(
             created ->
                 planned.map(

@@ -125,6 +125,7 @@ record Deletion(FeatureContext context, Fence fence, ApplicationDeletion parts, 
 
   /** Deletes the application, and supersedes all earlier operations on it. */
   CompletionStage<?> run(Steps steps, Requester requester) {
+    Steps.requireClient(requester);
     Requester who = requester.with(Exemption.OF_DELETION);
     Requester planned = who.fenced(fence);
     return steps

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -133,7 +133,7 @@ final class LayerChange {
       FeatureContext context,
       Requester who,
       boolean preview,
-      Function<StoreView, Planned<T>> planner) {
+      BiFunction<Requester, StoreView, Planned<T>> planner) {
     return attempt(context, who, preview, planner, ATTEMPTS_MAX)
         .exceptionallyCompose(
             failure ->
@@ -152,15 +152,22 @@ final class LayerChange {
   }
 
   private static <T> CompletionStage<Planned<T>> plan(
-      FeatureContext context, Requester who, Function<StoreView, Planned<T>> planner) {
-    return context.replica().clientWork().run(who.caller(), () -> false, planner);
+      FeatureContext context, Requester who, BiFunction<Requester, StoreView, Planned<T>> planner) {
+    return new Steps(context.useCases().auth())
+        .run(
+            who,
+            current ->
+                context
+                    .replica()
+                    .clientWork()
+                    .run(current.caller(), () -> false, store -> planner.apply(current, store)));
   }
 
   private static <T> CompletionStage<T> attempt(
       FeatureContext context,
       Requester who,
       boolean preview,
-      Function<StoreView, Planned<T>> planner,
+      BiFunction<Requester, StoreView, Planned<T>> planner,
       int attemptsLeft) {
     if (attemptsLeft == 0) {
       throw new StoreException(
@@ -186,6 +193,9 @@ final class LayerChange {
   /** Makes the update, and returns false if it must be planned again. */
   private CompletionStage<Boolean> make(Requester who) {
     findings.requireNone();
+    if (who.fence().equals(Fence.NONE)) {
+      Steps.requireClient(who);
+    }
     fence = fence.and(who.fence());
     Steps steps = new Steps(context.useCases().auth());
     return write(steps, who, grants)

@@ -17,7 +17,11 @@ import java.util.concurrent.CompletionStage;
 /** Gives the roles of an application read permission on a named shared layer, or takes it back. */
 record LayerSharing(FeatureContext context, Requester who, LayerAccess access) {
   CompletionStage<ApplicationShareResponse.Builder> run(boolean revoke, boolean preview) {
-    return LayerChange.run(context, who, preview, store -> plan(store, revoke));
+    return LayerChange.run(
+        context,
+        who,
+        preview,
+        (current, store) -> new LayerSharing(context, current, access).plan(store, revoke));
   }
 
   private LayerChange.Planned<ApplicationShareResponse.Builder> plan(

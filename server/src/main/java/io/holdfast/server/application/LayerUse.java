@@ -74,7 +74,10 @@ final class LayerUse {
       boolean approve,
       boolean preview) {
     return LayerChange.run(
-        context, who, preview, store -> new LayerUse(context, store, who, wanted).plan(approve));
+        context,
+        who,
+        preview,
+        (current, store) -> new LayerUse(context, store, current, wanted).plan(approve));
   }
 
   private LayerChange.Planned<ApplicationUseResponse.Builder> plan(boolean approve) {

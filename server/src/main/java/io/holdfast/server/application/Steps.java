@@ -25,7 +25,15 @@ import java.util.function.Function;
  * holds.
  */
 record Steps(AuthService auth) {
-  private static final int ATTEMPTS_MAX = 10;
+  /**
+   * Throws if the client has gone before the first write. It may have repeated the operation
+   * elsewhere while this member was frozen, and the plan would then be that of a later application.
+   */
+  static void requireClient(Requester who) {
+    if (who.gone().getAsBoolean()) {
+      throw EtcdError.REQUEST_CANCELED.asException();
+    }
+  }
 
   /** Runs a transaction through all write checks. */
   static CompletionStage<CommandResult.Txn> write(
@@ -52,12 +60,13 @@ record Steps(AuthService auth) {
 
   /** Runs one step whose result the next ones need. */
   <T> CompletionStage<T> run(Requester who, Function<Requester, CompletionStage<T>> step) {
-    return attempt(who, step, ATTEMPTS_MAX);
+    return attempt(who, step, AuthService.AUTH_CHANGE_ATTEMPTS_MAX);
   }
 
   /**
    * Runs one write, and retries it if the auth revision is outdated. Each change of a user or role,
-   * even by this operation, makes the store reject the writes in flight.
+   * even by this operation, makes the store reject the writes in flight. That error never reaches
+   * the caller, which would repeat the whole operation without its fence.
    */
   private <T> CompletionStage<T> attempt(
       Requester who, Function<Requester, CompletionStage<T>> step, int attemptsLeft) {
@@ -70,9 +79,16 @@ record Steps(AuthService auth) {
     return CompletableFuture.completedStage(current)
         .thenCompose(step)
         .exceptionallyCompose(
-            failure ->
-                attemptsLeft > 1 && is(failure, EtcdError.AUTH_REVISION_OLD)
-                    ? attempt(who, step, attemptsLeft - 1)
-                    : CompletableFuture.failedStage(failure));
+            failure -> {
+              if (!is(failure, EtcdError.AUTH_REVISION_OLD)) {
+                return CompletableFuture.failedStage(failure);
+              }
+              if (attemptsLeft == 1) {
+                throw new StoreException(
+                    EtcdError.APPLICATION_CONFLICT,
+                    "other requests keep changing users or roles; repeat the request");
+              }
+              return attempt(who, step, attemptsLeft - 1);
+            });
   }
 }

@@ -5,6 +5,7 @@ import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.PermissionGate;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Fence;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -56,13 +58,22 @@ final class ApplicationPurge {
     this.features = context.useCases().extensions().all(ApplicationRecords.class);
   }
 
-  /** Runs the purge, which stops if the application is deleted meanwhile. */
+  /**
+   * Runs the purge, which stops if the application is deleted meanwhile.
+   *
+   * @param first the fence of the request's first attempt, which its retries keep
+   */
   static CompletionStage<Response<HistoryPurgeReport>> run(
-      FeatureContext context, Caller caller, Scope scope, boolean keepRevisions) {
+      FeatureContext context,
+      Caller caller,
+      Scope scope,
+      boolean keepRevisions,
+      AtomicReference<Fence> first) {
     return context
         .replica()
         .clientWork()
         .run(caller, () -> false, store -> Lifecycle.untilDeleted(store, scope.keys()))
+        .thenApply(now -> first.updateAndGet(kept -> kept.equals(Fence.NONE) ? now : kept))
         .thenApply(
             fence ->
                 new ApplicationPurge(context, caller.from(caller.origin().fenced(fence)), scope))

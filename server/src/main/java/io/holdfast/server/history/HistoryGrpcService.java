@@ -16,6 +16,7 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Command.HistoryChange.Action;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Fence;
 import io.holdfast.server.grpc.Answers;
 import io.holdfast.server.grpc.Credential;
 import io.holdfast.server.grpc.Failures;
@@ -30,6 +31,7 @@ import io.holdfast.server.service.Response;
 import io.holdfast.server.undo.RecordedLayers;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** Implements the gRPC service {@code holdfastpb.History}. */
@@ -108,12 +110,13 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
 
   @Override
   public void purge(HistoryPurgeRequest request, StreamObserver<HistoryChangeResponse> observer) {
+    AtomicReference<Fence> fence = new AtomicReference<>(Fence.NONE);
     Answers.send(
         observer,
         () -> {
           Scope scope = scope(request.getPrefix(), request.getApplication(), "");
           return ApplicationPurge.run(
-              context, Credential.current().caller(), scope, request.getKeepRevisions());
+              context, Credential.current().caller(), scope, request.getKeepRevisions(), fence);
         },
         (header, report) ->
             HistoryChangeResponse.newBuilder().setHeader(header).setPurge(report).build());

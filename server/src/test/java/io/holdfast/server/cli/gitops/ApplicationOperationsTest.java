@@ -108,11 +108,10 @@ class ApplicationOperationsTest extends GitOpsFixture {
             .exits(0)
             .out()
             .strip();
-    put("told,other/a", "1");
     store.put("holdfast/instances/told/1", "{\"prefixes\":[\"config/told,eu/\",\"config/told/\"]}");
     admin("application describe told --framework=microprofile")
         .exits(0)
-        .says("profiles: eu mysql other prod test", "told-prod-instances", settings);
+        .says("profiles: eu mysql prod test", "told-prod-instances", settings);
 
     String stranger = user("sam", "elsewhere", "editor", "*");
     admin("application describe told " + stranger).exits(1).omits("mysql");

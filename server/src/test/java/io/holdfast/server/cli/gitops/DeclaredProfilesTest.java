@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.server.cli.PutCommand;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,6 +32,19 @@ class DeclaredProfilesTest extends GitOpsFixture {
   private static final String REFUSED = "shop has no profile prdo, only dev, prod";
   private static final String BROKEN = "pool: [";
   private static final String INVALID = "invalid YAML document: line 1";
+
+  /** Each test has its own prefix, but the names of roles and instances have none. */
+  @AfterEach
+  void forgetApplications() {
+    for (String kind : List.of("user", "role")) {
+      admin(kind + " list")
+          .out()
+          .lines()
+          .filter(name -> !name.equals("root"))
+          .forEach(name -> admin(kind + " delete " + name).exits(0));
+    }
+    store.delete(DeleteRequest.of(KeyRange.prefix("holdfast/instances/")));
+  }
 
   private Result command(String words) {
     return admin(words + " --prefix=" + prefix);

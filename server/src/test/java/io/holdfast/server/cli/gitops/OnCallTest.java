@@ -111,7 +111,7 @@ class OnCallTest extends GitOpsFixture {
   @Test
   void itCoversNeitherOtherApplicationsNorSharedLayersNorRules() {
     String olga = onCallFor("own");
-    admin("application create owner --require-approval=prod").exits(0);
+    admin("application create owner --profiles=prod,eu --require-approval=prod").exits(0);
     requireApproval("application,eu/");
     List<String> keys =
         List.of(

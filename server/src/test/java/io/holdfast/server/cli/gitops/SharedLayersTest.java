@@ -494,7 +494,7 @@ class SharedLayersTest extends GitOpsFixture {
   void deletingALayerThatAProtectedProfileCanReadNeedsApproval() {
     command("application create orders --require-approval=prod").exits(0);
     command("application share kafka orders").exits(0);
-    String delete = "application delete kafka --yes --keep-revisions";
+    String delete = "application delete kafka --yes";
     command(delete).exits(5).says("nothing is deleted yet");
     command("draft approve delete-application" + member("avi", "orders-approvers")).exits(0);
     command(delete).exits(0);

@@ -15,6 +15,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.cli.DelCommand;
 import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.cli.admin.AdministrationCommands;
@@ -141,6 +142,9 @@ class WebhookTest extends GitOpsFixture {
 
   @Test
   void aTeamHearsOfTheSharedChangesThatReachItAndWhereToUndoThem() throws Exception {
+    // The rules of the other tests would protect the shared layers.
+    Rollouts rollouts = Administration.of(store).rollouts();
+    rollouts.approvalRules().forEach(rule -> rollouts.removeApproval(rule.prefix()));
     grant("till-prod", "till", "instance", "prod");
     put("till/own", "hunter");
     long before = revision();
