@@ -86,15 +86,17 @@ class DeclaredProfilesTest extends GitOpsFixture {
         () -> assertRefused(write("shop/application-prdo.yaml", "mode: 1")),
         () -> assertRefused(write("shop/a.yaml", "'%prdo':\n  mode: 1")),
         () -> assertRefused(write("shop/b.yaml", "spring.config.activate.on-profile: prdo\na: 1")),
-        () -> assertRefused(run(new ImportCommand(), imported.toString(), prefix + "shop", ROOT)),
+        () -> assertRefused(run(new ImportCommand(), prefix + "shop", imported.toString(), ROOT)),
         () -> assertRefused(apply()),
         () -> assertRefused(run(new CopyCommand(), dev, typo, ROOT)),
-        () -> assertRefused(run(new CopyCommand(), dev, typo, "--draft=promoted", ROOT)),
+        () ->
+            assertRefused(
+                run(new CopyCommand(), dev, typo, "--draft=promoted", "--prefix=" + prefix, ROOT)),
         () -> assertRefused(command("draft create d --application=shop --profile=prdo --set=a=1")));
     assertEquals(before, keys());
     write("shop/%prod.mode", "1").exits(0);
     Files.writeString(imported, "%test.mode=1");
-    run(new ImportCommand(), imported.toString(), prefix + "shop", ROOT).exits(0);
+    run(new ImportCommand(), prefix + "shop", imported.toString(), ROOT).exits(0);
     write("shop/c.yaml", "spring.config.activate.on-profile: default | dev\na: 1").exits(0);
   }
 
@@ -201,7 +203,15 @@ class DeclaredProfilesTest extends GitOpsFixture {
     }
     write("shop/application-prod.yaml", BROKEN).exits(1).says(INVALID);
     write("shop/routes.json", "{\"a\":").exits(1).says("invalid JSON document");
-    command("draft create d --application=shop --set=a.yaml=[").exits(1).says(INVALID);
+    run(
+            new CopyCommand(),
+            prefix + "plain",
+            prefix + "shop,dev",
+            "--draft=d",
+            "--prefix=" + prefix,
+            ROOT)
+        .exits(1)
+        .says(INVALID);
     write("application/old.yaml", BROKEN).exits(0);
     write("plain/other.yaml", BROKEN).exits(0);
     admin("schema mode " + prefix + "shop/ off").exits(0);
