@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.config.inject.Following;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Schemas;
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.Secret;
 import io.smallrye.config.SmallRyeConfig;
@@ -670,6 +672,7 @@ class OutcomeTest extends ContainerWithStore {
   /** Other users can read reports and health checks, but not the values. */
   @Test
   void publishedReasonsDoNotDependOnTheValue() throws Exception {
+    Administration.of(connection).schemas().setMode("config/demo/", Schemas.Mode.OFF);
     startApplication();
     assertAll(
         () -> assertSameReason("mode", "4711", "reckless"),
