@@ -98,7 +98,9 @@ record Build(Path root) {
   List<Path> clientJars() throws IOException {
     synchronized (CLIENT_JARS) {
       if (!CLIENT_JARS.containsKey(root)) {
-        Path jar = root.resolve("server/target/releases-client.jar");
+        // The test classes run at the same time, each in its own JVM.
+        Path jar = root.resolve("server/target/releases-" + ProcessHandle.current().pid() + ".jar");
+        jar.toFile().deleteOnExit();
         Process merge =
             new ProcessBuilder(java(), "-cp", join(serverJars()), CLIENT_JAR, jar.toString())
                 .redirectErrorStream(true)

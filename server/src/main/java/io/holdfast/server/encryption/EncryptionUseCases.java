@@ -9,6 +9,7 @@ import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.IndeterminateException;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.logging.WaitLog;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.EarlierWrites;
 import io.holdfast.server.member.replica.MemberContext;
@@ -19,7 +20,9 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -38,6 +41,7 @@ public final class EncryptionUseCases {
   private final EarlierWrites earlierWrites;
   private final OtherMembers others;
   private final Executor workers;
+  private final Map<Long, WaitLog> waits = new HashMap<>();
 
   EncryptionUseCases(FeatureContext context) {
     this.member = context.member();
@@ -204,10 +208,9 @@ public final class EncryptionUseCases {
               .handle(
                   (report, failure) -> {
                     if (failure != null || !report.encryptionKeys().contains(keyId)) {
-                      LOGGER.log(
-                          System.Logger.Level.WARNING,
-                          "cannot change encryption with key "
-                              + keyId
+                      logWait(
+                          id,
+                          keyId
                               + ": member "
                               + Long.toHexString(id)
                               + (failure == null ? " does not have it" : " is unreachable"));
@@ -217,5 +220,12 @@ public final class EncryptionUseCases {
                   }));
     }
     return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new));
+  }
+
+  /** The bootstrap retries every second, so a reason that stays the same is logged rarely. */
+  private synchronized void logWait(long memberId, String reason) {
+    waits
+        .computeIfAbsent(memberId, id -> new WaitLog(LOGGER, "cannot change encryption with key "))
+        .log(reason + "; all members must be running with the key", member.nanoTime());
   }
 }
