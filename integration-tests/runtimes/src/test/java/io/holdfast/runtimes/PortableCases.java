@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import jakarta.json.JsonObject;
@@ -283,7 +285,9 @@ abstract class PortableCases extends WithApplication {
   void anUnreadableDocumentKeepsItsEntriesAndIsReported(String latin1) {
     put(OWN + YAML, "motto: former");
     application.await("fields", "motto", "former");
-    connection.put(Bytes.utf8(OWN + YAML), Bytes.of(latin1.getBytes(StandardCharsets.ISO_8859_1)));
+    try (Connection forcing = Drivers.connect(store.url() + "?overrideSchema=true")) {
+      forcing.put(Bytes.utf8(OWN + YAML), Bytes.of(latin1.getBytes(StandardCharsets.ISO_8859_1)));
+    }
     awaitRejection(OWN + YAML);
     settle();
     assertMotto("former");
