@@ -54,6 +54,9 @@ final class Creation {
   /** The puts of the first transaction, which marks the creation as unfinished. */
   private final List<Command.Put> first = new ArrayList<>();
 
+  /** The approval rules that the application is to have. */
+  private List<DraftService.Rule> wantedRules = List.of();
+
   private Fence generation = Fence.NONE;
   private Fence fence = Fence.NONE;
 
@@ -75,6 +78,7 @@ final class Creation {
     AuthState auth = context.member().applier().auth();
     checkPermissions(auth);
     List<DraftService.Rule> rules = extension(DraftService.class).rules(store, caller);
+    wantedRules = request.rulesBeside(rules);
     boolean hasKeys = anyKey(store, key -> true);
     boolean hasValues = hasKeys && anyKey(store, key -> !key.endsWith("/"));
     Optional<CreationRecord> recorded = recordOf(store);
@@ -101,7 +105,7 @@ final class Creation {
     }
     List<ApplicationStep> layers = new ArrayList<>();
     request.layout().layers().forEach(layer -> createLayer(store, layer, rules, layers));
-    if (request.rules().isEmpty()) {
+    if (wantedRules.isEmpty()) {
       steps.addAll(layers);
       layers.clear();
     }
@@ -361,7 +365,7 @@ final class Creation {
       return;
     }
     if (rules.stream()
-        .filter(rule -> !request.rules().contains(rule))
+        .filter(rule -> !wantedRules.contains(rule))
         .map(DraftService.Rule::prefix)
         .anyMatch(prefix -> layer.startsWith(prefix) || keys.target().startsWith(prefix))) {
       response.addNotes(
@@ -369,7 +373,7 @@ final class Creation {
     } else {
       response.addParts("layer " + layer);
       // The request's own approval rules are stored by then. They protect values, and this is none.
-      Set<Exemption> exempt = request.rules().isEmpty() ? Set.of() : Set.of(Exemption.APPROVED);
+      Set<Exemption> exempt = wantedRules.isEmpty() ? Set.of() : Set.of(Exemption.APPROVED);
       layers.add(who -> createKey(who.with(exempt), Key.of(layer)));
     }
   }
@@ -393,7 +397,7 @@ final class Creation {
     if (!request.given().getSkipRoles()) {
       access.addRoles();
     }
-    for (DraftService.Rule rule : request.rules()) {
+    for (DraftService.Rule rule : wantedRules) {
       if (!existing.contains(rule)) {
         add(
             "approval rule " + rule.prefix(),

@@ -8,6 +8,7 @@ import io.holdfast.server.input.ApplicationGrant;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.NamedLayers;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -180,6 +181,27 @@ record CreationRequest(
         .distinct()
         .map(profile -> new DraftService.Rule(keys().layer(profile), role))
         .toList();
+  }
+
+  /**
+   * Returns the requested rules, and one for each profile that joins the group of a profile with a
+   * stored rule.
+   */
+  List<DraftService.Rule> rulesBeside(List<DraftService.Rule> stored) {
+    Map<String, DraftService.Rule> known = new HashMap<>();
+    stored.forEach(rule -> known.put(rule.prefix(), rule));
+    Map<String, DraftService.Rule> wanted = new LinkedHashMap<>();
+    rules().forEach(rule -> wanted.put(rule.prefix(), rule));
+    for (List<String> group : layout.groups()) {
+      DraftService.Rule first = known.get(keys().layer(group.get(0)));
+      group.stream()
+          .map(keys()::layer)
+          .filter(layer -> first != null && !known.containsKey(layer))
+          .forEach(
+              layer ->
+                  wanted.putIfAbsent(layer, new DraftService.Rule(layer, first.approverRole())));
+    }
+    return List.copyOf(wanted.values());
   }
 
   /**

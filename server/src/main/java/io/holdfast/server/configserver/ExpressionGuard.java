@@ -92,19 +92,23 @@ final class ExpressionGuard {
                 .formatted(property.name(), property.key()));
       }
     }
-    List<String> refused =
+    List<Property> refused =
         properties.stream()
             .filter(one -> !allowed.contains("true") && mayRun(one.stored()))
-            .map(Property::name)
-            .filter(name -> !allowed.contains(SpringNames.uniform(name)))
+            .filter(one -> !allowed.contains(SpringNames.uniform(one.name())))
             .toList();
     if (!refused.isEmpty()) {
       throw refusal(
           "Spring would run the stored value of %s as SpEL. Change the value, or allow it in the application with %s=%s"
               .formatted(
-                  ShortList.of(refused, NAMES_MAX),
+                  ShortList.of(
+                      refused.stream().map(one -> one.name() + " in " + one.layer()).toList(),
+                      NAMES_MAX),
                   SpelText.CLIENT_SETTING,
-                  refused.stream().limit(NAMES_MAX).collect(Collectors.joining(","))));
+                  refused.stream()
+                      .limit(NAMES_MAX)
+                      .map(Property::name)
+                      .collect(Collectors.joining(","))));
     }
   }
 

@@ -53,6 +53,8 @@ import picocli.CommandLine.Parameters;
       "Run it again to complete an interrupted run, to add a profile, or to print the lines."
     })
 final class CreateCommand implements Callable<Integer> {
+  private static final String DEFAULT_PROFILES = "dev,prod";
+
   @Mixin private StoreOptions store;
   @Mixin private ApplicationCommand.Root root;
 
@@ -62,7 +64,7 @@ final class CreateCommand implements Callable<Integer> {
   @Option(
       names = "--profiles",
       paramLabel = "profiles",
-      defaultValue = "dev,prod",
+      defaultValue = DEFAULT_PROFILES,
       description =
           "Comma-separated profiles, or \"\" for none (default: ${DEFAULT-VALUE})."
               + " Write prod+mysql if mysql is active together with prod.")
@@ -281,9 +283,12 @@ final class CreateCommand implements Callable<Integer> {
           "If the members require a client certificate, add &cert=FILE&key=FILE to each URL.");
     }
     notes.add(
-        "Add the dependency "
-            + created.getSettings().getDependency()
-            + ", and append the output to application.properties, in place of any earlier lines.");
+        created.getExisted() && !adopt && !profileList.equals(DEFAULT_PROFILES)
+            ? "The output has the settings of %s only. For all profiles, run holdfast application describe %s --framework microprofile, or spring."
+                .formatted(profileList, name)
+            : "Add the dependency "
+                + created.getSettings().getDependency()
+                + ", and append the output to application.properties, in place of any earlier lines.");
     store.explain(ApplicationCalls.lines(notes));
     List<String> lines = created.getSettings().getLinesList();
     // Start with blank lines: the file that this is appended to may lack its last line break, and

@@ -1,11 +1,18 @@
 package io.holdfast.server.cli.gitops;
 
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.plan.DialectOption;
+import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -107,6 +114,33 @@ final class FolderOptions {
 
   boolean hasProfile(String name) {
     return profiles.isEmpty() || profiles.contains(name);
+  }
+
+  /** Fails if none of these applications has one of the selected profiles, as after a typo. */
+  void requireProfiles(Connection store, Collection<String> names) {
+    List<String> owners =
+        names.stream().filter(name -> names.size() == 1 || !name.equals(Layer.SHARED)).toList();
+    profiles.stream()
+        .filter(profile -> !profile.isEmpty())
+        .forEach(profile -> requireProfile(store, owners, profile));
+  }
+
+  private void requireProfile(Connection store, List<String> owners, String profile) {
+    List<HoldfastException> refusals = new ArrayList<>();
+    for (String name : owners) {
+      try {
+        Plans.requireProfiles(store, new ApplicationKeys(root(), name), List.of(profile));
+        return;
+      } catch (HoldfastException refusal) {
+        if (refusal.errorState() != ErrorState.INVALID_ARGUMENT) {
+          throw refusal;
+        }
+        refusals.add(refusal);
+      }
+    }
+    if (!refusals.isEmpty()) {
+      throw refusals.get(0);
+    }
   }
 
   List<String> knownApplications() {

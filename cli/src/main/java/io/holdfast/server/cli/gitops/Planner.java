@@ -349,6 +349,7 @@ final class Planner {
             TerminalText.line(folder.directory() + " contains no configuration files"),
             "Expected files such as orders/application.yaml or orders.yml.");
       }
+      options.requireProfiles(store, folder.applications());
       return new TreeSet<>(folder.applications());
     }
     for (String name : options.applications()) {
@@ -360,6 +361,7 @@ final class Planner {
                 .orElse("To delete its keys, add --prune; see also --known-applications."));
       }
     }
+    options.requireProfiles(store, options.applications());
     return new TreeSet<>(options.applications());
   }
 

@@ -12,7 +12,6 @@ import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredKey;
-import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
@@ -26,7 +25,6 @@ import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.Notes;
 import io.holdfast.server.cli.gitops.Unmanaged.Property;
-import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.cli.plan.RevealHint;
 import io.holdfast.server.cli.plan.SecretKeys;
@@ -152,14 +150,9 @@ public final class PullCommand implements Callable<Integer> {
           if (!folder.applications().isEmpty()) {
             new FolderLevel(folder, options, store).check();
           }
-          if (options.applications().size() == 1 && !options.profiles().isEmpty()) {
-            Plans.requireProfiles(
-                store,
-                new ApplicationKeys(options.root(), options.applications().get(0)),
-                options.profiles().stream().filter(one -> !one.isEmpty()).toList());
-          }
           SortedSet<String> names = applications(store);
           names.addAll(folder.applications().stream().filter(options::hasApplication).toList());
+          options.requireProfiles(store, names);
           if (names.isEmpty()) {
             note("there is no application under " + options.root());
           }

@@ -52,10 +52,15 @@ public final class DeclaredProfiles {
 
   /** Throws UNDECLARED_PROFILE unless a key, a rule or a filter may name these profiles. */
   public void requireForWrite(ApplicationKeys place, Collection<String> profiles) {
-    profiles.stream()
-        .filter(profile -> !profile.equals(TEST) && !accepts(place, profile))
-        .findFirst()
-        .ifPresent(profile -> refuse(place, profile));
+    List<String> missing =
+        profiles.stream()
+            .filter(profile -> !profile.equals(TEST) && !accepts(place, profile))
+            .limit(NAMED_MAX)
+            .map(DeclaredProfiles::shortened)
+            .toList();
+    if (!missing.isEmpty()) {
+      refuse(place, missing);
+    }
   }
 
   /**
@@ -68,7 +73,7 @@ public final class DeclaredProfiles {
         .filter(profile -> all.resolve(place).owners().stream().noneMatch(one -> has(one, profile)))
         .filter(profile -> !all.profiles(place, Origin.INSTANCES).contains(profile))
         .findFirst()
-        .ifPresent(profile -> refuse(place, profile));
+        .ifPresent(profile -> refuse(place, List.of(shortened(profile))));
   }
 
   /** Throws UNDECLARED_PROFILE if there are applications, and none of them has one of these. */
@@ -80,7 +85,7 @@ public final class DeclaredProfiles {
             .toList();
     for (String profile : profiles) {
       if (!everywhere.isEmpty() && everywhere.stream().noneMatch(one -> accepts(one, profile))) {
-        refuse(everywhere.get(0), profile);
+        refuse(everywhere.get(0), List.of(shortened(profile)));
       }
     }
   }
@@ -118,7 +123,7 @@ public final class DeclaredProfiles {
         .toList();
   }
 
-  private void refuse(ApplicationKeys place, String profile) {
+  private void refuse(ApplicationKeys place, List<String> missing) {
     boolean created = !declaredBy(place).isEmpty();
     List<ApplicationKeys> owners = created ? List.of(place) : readersOf(visible, place);
     List<String> declared =
@@ -131,13 +136,14 @@ public final class DeclaredProfiles {
         (created
                 ? place.application() + " has no profile "
                 : "no application that reads " + place.target() + " has the profile ")
-            + shortened(profile)
+            + String.join(" or ", missing)
             + listed(declared)
-            + (mayCreate() ? "; to add it, run " : "; to add it, ask root to run ")
+            + (missing.size() == 1 ? "; to add it, " : "; to add them, ")
+            + (mayCreate() ? "run " : "ask root to run ")
             + command(
                 owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty(),
                 place.root(),
-                profile));
+                String.join(",", missing)));
   }
 
   private boolean mayCreate() {
@@ -153,8 +159,8 @@ public final class DeclaredProfiles {
                 Collectors.joining(", ", ", only ", declared.size() > NAMED_MAX ? ", ..." : ""));
   }
 
-  /** Returns the command that adds a profile, and leaves the application's encryption as it is. */
-  private String command(Optional<ApplicationKeys> owner, String root, String profile) {
+  /** Returns the command that adds profiles, and leaves the application's encryption as it is. */
+  private String command(Optional<ApplicationKeys> owner, String root, String profiles) {
     Stream<String> options =
         Stream.of(
             root.equals(Layer.DEFAULT_ROOT) ? "" : " --prefix " + (root.isEmpty() ? "\"\"" : root),
@@ -163,7 +169,7 @@ public final class DeclaredProfiles {
     return "holdfast application create "
         + owner.map(ApplicationKeys::application).orElse("APPLICATION")
         + " --profiles "
-        + shortened(profile)
+        + profiles
         + options.collect(Collectors.joining());
   }
 

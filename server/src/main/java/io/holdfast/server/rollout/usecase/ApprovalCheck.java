@@ -1,6 +1,7 @@
 package io.holdfast.server.rollout.usecase;
 
 import com.google.common.collect.Iterables;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
@@ -433,7 +434,13 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
 
   private static StoreException required(ApprovalRule rule) {
     return new StoreException(
-        EtcdError.APPROVAL_REQUIRED, causeOf(rule) + "; see holdfast draft create");
+        EtcdError.APPROVAL_REQUIRED,
+        causeOf(rule)
+            + "; see holdfast draft create"
+            + (rule.isImplied()
+                ? " --application "
+                    + Texts.shortened(ApplicationKeys.of(rule.prefix()).application())
+                : ""));
   }
 
   /** Describes a rule. An implied one names no reader, because the caller may not know them. */

@@ -104,6 +104,7 @@ class DeclaredProfilesTest extends GitOpsFixture {
   void noRuleFilterOrExportNamesAnotherProfile() throws IOException {
     create("shop");
     put("shop/mode", "open");
+    file("shop/application-prod.yaml", "mode: closed");
     admin("config record-history " + prefix).exits(0);
     Path url = Files.writeString(work.resolve("url"), "http://" + endpoint() + "/hook");
     String hook = "webhook set hook --application=shop --profile=prdo --url-file=" + url;
@@ -114,7 +115,9 @@ class DeclaredProfilesTest extends GitOpsFixture {
         () -> assertRefused(command("config history shop --profile=prdo")),
         () -> assertRefused(command("config rollback shop " + revision() + " --profile=prdo")),
         () -> assertRefused(command("rollout restart --application=shop --profile=prdo")),
-        () -> assertRefused(pull("--application=shop", "--profile=prdo")),
+        () -> assertRefused(pull("--profile=prdo")),
+        () -> assertRefused(plan("--profile=prdo")),
+        () -> assertRefused(apply("--profile=prdo")),
         () ->
             assertRefused(
                 run(
@@ -134,6 +137,17 @@ class DeclaredProfilesTest extends GitOpsFixture {
     admin(remedy).exits(0);
     write("shop,qa/mode", "1").exits(0);
     write("shop,dev/mode", "1").exits(0);
+    write("shop/%eu,us.mode", "1").exits(1).says("no profile eu or us", "--profiles eu,us");
+  }
+
+  @Test
+  void aProfileThatJoinsAProtectedGroupIsProtected() {
+    create("shop --require-approval=prod");
+    command("application create shop --profiles=prod+eu --no-encryption")
+        .exits(0)
+        .says("application describe shop")
+        .omits("in place of any earlier lines");
+    write("shop,eu/mode", "1").exits(5);
   }
 
   @Test
