@@ -117,7 +117,9 @@ class ConsoleIT {
     visit("browsing");
   }
 
+  /** Before the visits that leave approval rules, which protect the shared layer too. */
   @Test
+  @Order(3)
   void anApplicationsPropertiesAreEditedAndCompared() {
     visit("application");
   }

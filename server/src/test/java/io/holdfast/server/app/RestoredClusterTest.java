@@ -305,7 +305,7 @@ class RestoredClusterTest {
       if (round == 0) {
         firstCluster = Long.toHexString(member.clusterId());
       } else {
-        assertTrue(revision(member) >= seen + 1_000_000_000, revision(member) + " after " + seen);
+        assertTrue(revision(member) > seen, revision(member) + " after " + seen);
         assertTrue(revision(member) >= microsSince2026(Duration.ofHours(1)));
       }
       seen = revision(member);

@@ -52,6 +52,24 @@ class RestoredRevisionTest {
   }
 
   @Test
+  void anOlderBackupIsRestoredAboveTheRestoreOfANewerOne() throws Exception {
+    Path older = backup(BackupForm.HOLDFAST);
+    Path newer = directory.resolve("newer.db");
+    for (Path backup : List.of(older, newer, older)) {
+      MemberConfig config = MemberConfig.builder("default", directory.resolve("r" + seen)).build();
+      restore(backup, config);
+      try (Member member = Member.start(config)) {
+        assertBeyondWhatWasSeen(member);
+        seen = put(member);
+        try (Backup saved = await(member.maintenance().backup(BackupForm.HOLDFAST));
+            OutputStream out = Files.newOutputStream(newer)) {
+          saved.writeTo(out);
+        }
+      }
+    }
+  }
+
+  @Test
   void membersThatAreRestoredSeparatelyAgree() throws Exception {
     Path backup = backup(BackupForm.HOLDFAST);
     for (String round : List.of("first", "second")) {

@@ -52,6 +52,23 @@ class RoomCompactorTest {
   }
 
   @Test
+  void largeConcurrentOverwritesGoOnBeyondTheQuota() throws Exception {
+    try (Member member = Member.start(whenFull().quotaBackendBytes(QUOTA_BYTES).build())) {
+      await(member.joined());
+      CompletableFuture<?>[] clients = new CompletableFuture<?>[8];
+      for (int i = 0; i < clients.length; i++) {
+        String key = "key" + i % 2;
+        clients[i] = CompletableFuture.completedFuture(null);
+        for (int round = 0; round < 20; round++) {
+          clients[i] = clients[i].thenComposeAsync(done -> put(member, key, 25_000));
+        }
+      }
+      await(CompletableFuture.allOf(clients));
+      assertEquals(List.of(), member.maintenance().knownAlarms());
+    }
+  }
+
+  @Test
   void longKeysComeAndGoBeyondTheKeyIndex() throws Exception {
     MachineEnvironment smallHeap =
         new MachineEnvironment(PeerSecurity.plaintext()) {

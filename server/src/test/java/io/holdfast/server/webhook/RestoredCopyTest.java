@@ -49,7 +49,7 @@ class RestoredCopyTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"copy,localhost", "default,127.0.0.1"})
+  @CsvSource({"copy,localhost:2380", "default,127.0.0.1:2380", "default,localhost:2480"})
   void aCopySendsNothingUntilTheWebhookIsSetAgain(String name, String host) throws Exception {
     try (SchemaStore copy = restoreAs(name, host)) {
       copy.put("config/shop/size", "1");
@@ -71,7 +71,7 @@ class RestoredCopyTest {
 
   @Test
   void theRestoredOriginalGoesOnSending() throws Exception {
-    try (SchemaStore restored = restoreAs("default", "localhost")) {
+    try (SchemaStore restored = restoreAs("default", "localhost:2380")) {
       restored.put("config/shop/size", "1");
       assertEquals("size", receiver.nextProperty());
     }
@@ -98,7 +98,7 @@ class RestoredCopyTest {
         "restore",
         backup,
         "--name=" + member,
-        "--initial-advertise-peer-urls=http://" + host + ":2380",
+        "--initial-advertise-peer-urls=http://" + host,
         "--data-dir=" + data);
     return new SchemaStore(data);
   }

@@ -648,8 +648,8 @@ public final class MvccStore {
   }
 
   /**
-   * The revision at which the store was last restored under other member or host names, as for a
-   * test. It is below 1 if that never happened. Any thread.
+   * The revision at which the store was last restored under other member names or addresses, as for
+   * a test. It is below 1 if that never happened. Any thread.
    */
   public long copiedRevision() {
     return copiedRevision;

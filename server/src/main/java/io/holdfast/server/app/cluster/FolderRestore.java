@@ -79,7 +79,7 @@ final class FolderRestore {
     }
     folder.listMembers("new", Set.of());
     certificates.renewExpiring();
-    long restored = RestoredRevision.beyond(known, now);
+    long restored = RestoredRevision.prepared(known, now);
     String token = PreparedRestore.newToken(now);
     String file = PreparedRestore.fileName(token);
     for (MemberFolder member : folder.members()) {

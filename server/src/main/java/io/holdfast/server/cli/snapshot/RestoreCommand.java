@@ -156,6 +156,13 @@ final class RestoreCommand implements Callable<Integer> {
         directory(),
         result.memberId(),
         result.clusterId());
+    if (result.webhooksDisabled()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "holdfast: the webhooks are disabled, because no member has the name and peer address"
+                  + " of one in the backup; to enable each, run holdfast webhook set");
+    }
     for (Alarm alarm : result.alarms()) {
       System.out.printf(
           "The %s alarm is still active, as in etcd: fix its cause, then run `holdfast alarm"

@@ -64,6 +64,9 @@ public final class PreparedRestore {
    */
   private static final long REVISIONS_PER_MILLI = 100;
 
+  /** What the members add if they start when the restore is prepared. */
+  static final long USUAL_REVISIONS = VALIDITY.toMillis() * REVISIONS_PER_MILLI;
+
   private static final int TIME_BITS = 23;
   private static final int HASH_BITS = 30;
   private static final long TIME_MASK = (1L << TIME_BITS) - 1;

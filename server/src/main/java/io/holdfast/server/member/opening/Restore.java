@@ -74,8 +74,10 @@ public final class Restore {
 
   private InitialCluster founding;
 
-  /** Whether no member has the name and the host of one in the backup. */
+  /** Whether no member has the name and the peer address of one in the backup. */
   private boolean copy;
+
+  private boolean hasWebhooks;
 
   /**
    * What is to be made.
@@ -112,6 +114,7 @@ public final class Restore {
    *
    * @param revision of the new store; several members may agree on another one
    * @param alarms those that stand in it from the beginning
+   * @param webhooksDisabled whether it is a copy of a store that has had webhooks
    */
   public record Result(
       BackupReader.Contents contents,
@@ -119,7 +122,8 @@ public final class Restore {
       long memberId,
       long revision,
       long keyCount,
-      List<Alarm> alarms) {}
+      List<Alarm> alarms,
+      boolean webhooksDisabled) {}
 
   /**
    * @param progress told the bytes of the backup that were read
@@ -219,6 +223,7 @@ public final class Restore {
           saved instanceof EtcdReader etcd
               ? etcd.laterChanges(contents, plan.etcdLog())
               : Optional.empty();
+      hasWebhooks = state.hasWebhooks();
       checkForCopy(names, contents.about().clusterId());
       first = bumped(state.revision(), contents);
       loader.finish(
@@ -261,9 +266,7 @@ public final class Restore {
 
   /** A member's name alone is not enough: pods have the same one in every namespace. */
   private static List<String> names(String member, List<String> peerUrls) {
-    return peerUrls.stream()
-        .map(url -> member + "@" + url.replaceAll("^\\w+://|:\\d+/?$", ""))
-        .toList();
+    return peerUrls.stream().map(url -> member + "@" + url.replaceAll("^\\w+://|/$", "")).toList();
   }
 
   /** Opens the store, which takes memory and time for all of its keys. */
@@ -303,7 +306,13 @@ public final class Restore {
     }
     MemberIdentity identity = founding.identity();
     return new Result(
-        contents, identity.clusterId(), identity.memberId(), revision, keyCount, alarms);
+        contents,
+        identity.clusterId(),
+        identity.memberId(),
+        revision,
+        keyCount,
+        alarms,
+        copy && hasWebhooks);
   }
 
   /** Some old stores of etcd have keys whose leases are no more. */

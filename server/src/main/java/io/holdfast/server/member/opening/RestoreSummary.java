@@ -5,7 +5,9 @@ import io.holdfast.server.alarm.AlarmBook;
 import io.holdfast.server.apply.Applier;
 import io.holdfast.server.backend.RevisionMap;
 import io.holdfast.server.backend.StoredRecord;
+import io.holdfast.server.input.Webhook;
 import io.holdfast.server.lease.StoredLease;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.LiveKeySet;
 import io.holdfast.server.mvcc.MvccStore;
 import java.nio.ByteBuffer;
@@ -19,6 +21,8 @@ import java.util.Set;
  * its records are copied. Opening the new store to find out would read all data again.
  */
 final class RestoreSummary {
+  private static final KeyRange WEBHOOKS = KeyRange.prefix(Webhook.DEFINITIONS);
+
   private static final int REVISION_BYTES = Long.BYTES + Integer.BYTES;
   private static final long OF_AN_EMPTY_STORE = 1;
 
@@ -26,6 +30,7 @@ final class RestoreSummary {
   private final Set<Long> leases = new HashSet<>();
   private final List<Alarm> alarms = new ArrayList<>();
   private boolean hasAssignments;
+  private boolean hasWebhooks;
   private long compacted;
   private long newest;
 
@@ -42,7 +47,9 @@ final class RestoreSummary {
         }
         ByteBuffer revision = ByteBuffer.wrap(record.key());
         newest = revision.getLong();
-        hasAssignments |= StaleAssignments.KEYS.contains(keys.learn(newest, record.value()));
+        byte[] key = keys.learn(newest, record.value());
+        hasAssignments |= StaleAssignments.KEYS.contains(key);
+        hasWebhooks |= WEBHOOKS.contains(key);
       }
       case Applier.LEASE_BUCKET -> leases.add(StoredLease.of(record).id());
       case Applier.ALARM_BUCKET -> alarms.add(AlarmBook.read(record));
@@ -67,6 +74,11 @@ final class RestoreSummary {
 
   List<Alarm> alarms() {
     return alarms.stream().sorted().toList();
+  }
+
+  /** Whether a webhook has existed at any revision. */
+  boolean hasWebhooks() {
+    return hasWebhooks;
   }
 
   /** Whether a rollout has selected an instance at any revision. */

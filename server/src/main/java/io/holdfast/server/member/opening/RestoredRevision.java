@@ -24,11 +24,21 @@ public final class RestoredRevision {
   private RestoredRevision() {}
 
   /**
-   * Returns the revision at which a restored cluster starts.
+   * Returns the revision at which a restored cluster starts. It gets ahead of the clock only if a
+   * known revision already is, because a later restore of another backup could then be lower.
    *
    * @param highestKnown the highest revision that the cluster is known to have reached
    */
   public static long beyond(long highestKnown, Instant now) {
+    long clock = ChronoUnit.MICROS.between(EPOCH, now) + PreparedRestore.USUAL_REVISIONS;
+    return clock > highestKnown ? clock : highestKnown + BUMP_MIN;
+  }
+
+  /**
+   * Returns the revision for a {@link PreparedRestore}. Its members add an amount that depends on
+   * their clocks, so it is always above what those of an earlier one can have added.
+   */
+  public static long prepared(long highestKnown, Instant now) {
     return Math.max(highestKnown + BUMP_MIN, ChronoUnit.MICROS.between(EPOCH, now));
   }
 

@@ -141,17 +141,20 @@ public final class CommandPath {
       return next.proceed(write);
     }
     long cost = SpaceCost.bytes(command);
-    return room.delays(cost)
+    long size = space.sizeBytes();
+    return room.delays(cost, size)
         ? room.awaitRoom(cost)
-            .thenCompose(fits -> fits ? checkCapacity(write, next) : checkLimits(write, next))
-        : checkLimits(write, next);
+            .thenCompose(
+                fits ->
+                    fits ? checkCapacity(write, next) : checkLimits(write, space.sizeBytes(), next))
+        : checkLimits(write, size, next);
   }
 
   private CompletionStage<Response<CommandResult>> checkLimits(
-      WriteRequest write, WriteCheck.Next next) {
+      WriteRequest write, long size, WriteCheck.Next next) {
     Command command = write.command();
     heap.check(command);
-    Optional<CompletionStage<Void>> refusal = space.refusal(command);
+    Optional<CompletionStage<Void>> refusal = space.refusal(command, size);
     if (refusal.isPresent()) {
       failed.increment();
       return refusal

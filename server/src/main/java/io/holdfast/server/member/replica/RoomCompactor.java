@@ -31,8 +31,14 @@ final class RoomCompactor {
 
   private static final double GOAL_SHARE = 0.5;
 
+  /** How often other writes may take the room that was made for a waiting one. */
+  private static final int ROUNDS_MAX = 20;
+
+  /** A batch counts toward the size before its revisions show, so one look proves nothing. */
+  private static final int LOOKS = 2;
+
   /** A write of {@code cost} bytes that found no room at a revision. */
-  private record Waiter(long cost, long revision, CompletableFuture<Boolean> fits) {}
+  private record Waiter(long cost, long revision, int rounds, CompletableFuture<Boolean> fits) {}
 
   private final MemberContext member;
   private final HeapUse heap;
@@ -42,8 +48,11 @@ final class RoomCompactor {
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
   private CompletableFuture<?> proposed = CompletableFuture.completedFuture(null);
 
+  /** The consecutive ticks at which current data alone has exceeded the quota. */
+  private int fullTicks;
+
   /** The share of a limit at which the next attempt starts; 1 if current data fills the store. */
-  private volatile double startShare = START_SHARE;
+  private double startShare = START_SHARE;
 
   /** The revision up to which the running attempt may compact; 0 between attempts. */
   private long lastRevision;
@@ -57,25 +66,32 @@ final class RoomCompactor {
     this.quotaBytes = member.config().effectiveQuotaBytes();
   }
 
-  /** Whether a store that has reached a limit may get room again by itself. Any thread. */
+  /** Whether a store that is over its quota may get room again by itself. Call it after a tick. */
   boolean mayMakeRoom() {
-    return enabled
-        && startShare < 1
-        && (member.store().hasOldRevisions() || member.store().isCompacting());
+    return enabled && fullTicks < LOOKS;
   }
 
-  /** Whether a write of {@code cost} bytes fits only after a compaction. Any thread. */
-  boolean delays(long cost) {
-    return cost > 0
-        && mayMakeRoom()
+  private boolean hasHistory() {
+    return member.store().hasOldRevisions() || member.store().isCompacting();
+  }
+
+  /**
+   * Whether a write may fit after a compaction, but does not now. Any thread.
+   *
+   * @param size what the store's records take
+   */
+  boolean delays(long cost, long size) {
+    return enabled
+        && cost > 0
         && cost < quotaBytes
-        && !fits(cost)
+        && (size + cost >= quotaBytes || (heap.isFull() && hasHistory()))
         && !member.applier().alarms().isNoSpace();
   }
 
   /** Completes with true when a write fits, and with false when no history is left. Any thread. */
   CompletionStage<Boolean> awaitRoom(long cost) {
-    Waiter waiter = new Waiter(cost, member.store().currentRevision(), new CompletableFuture<>());
+    Waiter waiter =
+        new Waiter(cost, member.store().currentRevision(), 0, new CompletableFuture<>());
     waiters.add(waiter);
     return waiter.fits();
   }
@@ -88,11 +104,20 @@ final class RoomCompactor {
     MvccStore store = member.store();
     long compacted = Math.max(1, store.compactRevision());
     boolean busy = !proposed.isDone() || store.isCompacting();
+    fullTicks =
+        member.applier().backend().logicalBytes() >= quotaBytes && !hasHistory()
+            ? fullTicks + 1
+            : 0;
     for (Waiter waiter : List.copyOf(waiters)) {
       boolean fits = fits(waiter.cost());
       if (fits || (!busy && (compacted >= waiter.revision() || !store.hasOldRevisions()))) {
         waiters.remove(waiter);
-        waiter.fits().complete(fits);
+        int rounds = waiter.rounds() + (store.hasOldRevisions() ? 1 : ROUNDS_MAX / LOOKS);
+        if (fits || rounds >= ROUNDS_MAX) {
+          waiter.fits().complete(fits);
+        } else {
+          waiters.add(new Waiter(waiter.cost(), store.currentRevision(), rounds, waiter.fits()));
+        }
       } else {
         lastRevision = Math.max(lastRevision, waiter.revision());
       }

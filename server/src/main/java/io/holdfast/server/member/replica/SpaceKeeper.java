@@ -68,13 +68,19 @@ public final class SpaceKeeper {
     this.sizeBefore = applier.backend().logicalBytes();
   }
 
+  /** What the store's records take of the quota. */
+  long sizeBytes() {
+    return applier.backend().logicalBytes();
+  }
+
   /**
    * Whether a command may be proposed.
    *
+   * @param size the {@link #sizeBytes} on which the caller has decided not to wait for a compaction
    * @return empty when it may; otherwise it is refused for lack of space once the stage completes,
    *     which is when the alarm has been raised
    */
-  Optional<CompletionStage<Void>> refusal(Command command) {
+  Optional<CompletionStage<Void>> refusal(Command command, long size) {
     long cost = SpaceCost.bytes(command);
     if (cost == 0) {
       return Optional.empty();
@@ -82,7 +88,6 @@ public final class SpaceKeeper {
     if (applier.alarms().isNoSpace()) {
       return Optional.of(CompletableFuture.completedStage(null));
     }
-    long size = applier.backend().logicalBytes();
     if (size + cost >= quotaBytes) {
       return Optional.of(raise(quotaUsedUp(size) + rejected(cost)));
     }
@@ -111,7 +116,7 @@ public final class SpaceKeeper {
         spare > PLENTY_BYTES ? Long.MAX_VALUE : Math.max(0, spare) / GROWTH_FACTOR_MAX);
     long size = applier.backend().logicalBytes();
     boolean grown = size > sizeBefore;
-    sizeBefore = size;
+    sizeBefore = compacting ? Math.min(sizeBefore, size) : size;
     boolean overQuota = grown && size >= quotaBytes && !compacting;
     boolean due = nowNanos - lastRaisedNanos >= RAISE_INTERVAL_NANOS;
     if ((overQuota || spare < 0) && due && !applier.alarms().stands(own)) {
