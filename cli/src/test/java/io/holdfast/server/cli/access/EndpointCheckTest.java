@@ -45,7 +45,7 @@ class EndpointCheckTest {
   }
 
   private static ServerSocket listen() throws IOException {
-    return new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    return new ServerSocket(0, 50, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
   }
 
   /** Closes each connection, after an empty SETTINGS frame if it starts as HTTP/2 does. */

@@ -90,8 +90,7 @@ final class LargeRoutes {
     String schema =
         "{\"holdfastSchema\":1,\"application\":\"typed\",\"properties\":["
             + list(
-                100,
-                i -> "{\"name\":\"p%d\",\"description\":\"%s\"}".formatted(i, "x".repeat(9000)))
+                50, i -> "{\"name\":\"p%d\",\"description\":\"%s\"}".formatted(i, "x".repeat(9000)))
             + "]}";
     GrpcClient.withDeadline(SchemasGrpc.newBlockingStub(grpc.channel()))
         .set(

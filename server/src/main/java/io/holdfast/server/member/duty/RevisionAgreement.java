@@ -56,12 +56,13 @@ public final class RevisionAgreement implements Duty {
       attempt =
           commands
               .propose(new Command.Compact(revision, false))
+              .thenRun(() -> {})
               .exceptionally(RevisionAgreement::retryLater)
               .toCompletableFuture();
     }
   }
 
-  private static <T> T retryLater(Throwable failure) {
+  private static Void retryLater(Throwable failure) {
     LOGGER.log(System.Logger.Level.DEBUG, "the restored revision will be proposed again", failure);
     return null;
   }

@@ -19,7 +19,12 @@ final class TurnQueue {
   static final int RUNNING_MAX = 12;
   static final int USER_RUNNING_MAX = 4;
 
-  private final Map<String, Set<CompletableFuture<Void>>> waiting = new LinkedHashMap<>();
+  /** One request's place in the queue. */
+  private static final class Turn {
+    final CompletableFuture<Void> begun = new CompletableFuture<>();
+  }
+
+  private final Map<String, Set<Turn>> waiting = new LinkedHashMap<>();
   private final Map<String, Integer> runningByUser = new HashMap<>();
   private int running;
 
@@ -30,26 +35,26 @@ final class TurnQueue {
    * @return completes when the turn begins, on any thread; fails if the request has ended before
    */
   CompletableFuture<Void> take(String user, CompletionStage<Void> end) {
-    CompletableFuture<Void> turn = new CompletableFuture<>();
+    Turn turn = new Turn();
     synchronized (this) {
       waiting.computeIfAbsent(user, first -> new LinkedHashSet<>()).add(turn);
     }
     end.thenRun(() -> leave(user, turn));
     beginNext();
-    return turn;
+    return turn.begun;
   }
 
-  private void leave(String user, CompletableFuture<Void> turn) {
+  private void leave(String user, Turn turn) {
     if (remove(user, turn)) {
-      turn.completeExceptionally(EtcdError.REQUEST_CANCELED.asException());
+      turn.begun.completeExceptionally(EtcdError.REQUEST_CANCELED.asException());
     } else {
       beginNext();
     }
   }
 
   /** Returns whether the request was still waiting. */
-  private synchronized boolean remove(String user, CompletableFuture<Void> turn) {
-    Set<CompletableFuture<Void>> queue = waiting.get(user);
+  private synchronized boolean remove(String user, Turn turn) {
+    Set<Turn> queue = waiting.get(user);
     if (queue != null && queue.remove(turn)) {
       waiting.remove(user, Set.of());
       return true;
@@ -60,10 +65,10 @@ final class TurnQueue {
   }
 
   private void beginNext() {
-    next().ifPresent(turn -> turn.complete(null));
+    next().ifPresent(turn -> turn.begun.complete(null));
   }
 
-  private synchronized Optional<CompletableFuture<Void>> next() {
+  private synchronized Optional<Turn> next() {
     if (running == RUNNING_MAX) {
       return Optional.empty();
     }
@@ -74,9 +79,9 @@ final class TurnQueue {
   }
 
   /** Takes a user's oldest request from the queue, and moves the user to its end. */
-  private CompletableFuture<Void> begin(String user) {
-    Set<CompletableFuture<Void>> queue = waiting.remove(user);
-    CompletableFuture<Void> turn = queue.iterator().next();
+  private Turn begin(String user) {
+    Set<Turn> queue = waiting.remove(user);
+    Turn turn = queue.iterator().next();
     queue.remove(turn);
     if (!queue.isEmpty()) {
       waiting.put(user, queue);
