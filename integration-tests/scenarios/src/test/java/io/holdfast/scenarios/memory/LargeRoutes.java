@@ -61,9 +61,12 @@ final class LargeRoutes {
   static final String DEEP_NAMES = "/api/v1/config-server/deep-default.yml";
   static final String THOUSAND_PROPERTIES = "/api/v1/config-server/thousand/default";
 
-  /** Few properties with long values, so that large responses take little time to build. */
-  private static final DataSet WIDE = new DataSet("config/wide/p", 50, 30_000);
+  private static final int WIDE_BYTES = 30_000;
 
+  /** Few properties with long values, so that large responses take little time to build. */
+  private static final DataSet WIDE = new DataSet("config/wide/p", 50, WIDE_BYTES);
+
+  private static final DataSet COPIED = new DataSet("config/copied,dev/p", 5, 10_000);
   private static final DataSet VALUE = new DataSet("value/", 1, DataSet.LARGEST_VALUE);
   private static final DataSet LEASED = new DataSet("leased/" + "x".repeat(2000), 700, 1);
   private static final long LEASE = 7;
@@ -75,8 +78,12 @@ final class LargeRoutes {
     GrpcClient grpc = member.grpc();
     grpc.write(new DataSet("config/many/p", 9_900, 20));
     grpc.write(new DataSet("config/thousand/p", 1_000, 20));
-    grpc.write(WIDE);
+    // Random letters would make each request spend its time on the search for secrets.
+    ByteString plain = ByteString.copyFromUtf8("a".repeat(WIDE_BYTES));
+    IntStream.range(0, WIDE.count())
+        .forEach(i -> grpc.kv().put(WIDE.put(i).toBuilder().setValue(plain).build()));
     grpc.write(VALUE);
+    grpc.write(COPIED);
     GrpcClient.withDeadline(LeaseGrpc.newBlockingStub(grpc.channel()))
         .leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3600).build());
     grpc.write(LEASED, LEASE);
@@ -86,7 +93,10 @@ final class LargeRoutes {
         grpc,
         500,
         i -> "holdfast/instances/thousand/" + i,
-        i -> "{\"format\":1,\"id\":\"" + i + "\",\"prefixes\":[\"config/thousand/\"]}");
+        i ->
+            "{\"format\":1,\"revision\":2,\"id\":\""
+                + i
+                + "\",\"prefixes\":[\"config/thousand/\"]}");
     String schema =
         "{\"holdfastSchema\":1,\"application\":\"typed\",\"properties\":["
             + list(
@@ -141,7 +151,7 @@ final class LargeRoutes {
         "[" + list(WIDE.count(), i -> "{\"key\":\"" + WIDE.key(i) + "\",\"deleted\":true}") + "]";
     return List.of(
         get("/api/v1/properties?application=wide"),
-        get("/api/v1/properties?application=wide&format=yaml"),
+        get("/api/v1/properties?application=wide&format=properties"),
         get("/api/v1/config-server/wide/default"),
         get("/api/v1/config-server/wide-default.properties"),
         get("/api/v1/export?prefix=config/wide/&format=json"),
@@ -151,10 +161,10 @@ final class LargeRoutes {
         get("/api/v1/search?prefix=config/wide/&text=p"),
         get("/api/v1/history/" + VALUE.key(0)),
         get("/api/v1/changes?prefix=config/wide/"),
-        get("/api/v1/activity?reveal=true"),
+        get("/api/v1/activity?reveal=true&limit=100"),
         get("/api/v1/application-history?application=wide&reveal=true"),
         get("/api/v1/application-history/rollback?application=wide&revision=2&reveal=true"),
-        get("/api/v1/audit?limit=5"),
+        get("/api/v1/audit?limit=100"),
         get("/api/v1/applications"),
         get("/api/v1/layers?limit=1000"),
         get("/api/v1/instances?application=thousand"),
@@ -165,11 +175,13 @@ final class LargeRoutes {
         new Http("/api/v1/preview", "{\"reveal\":true,\"changes\":" + deletions + "}"),
         new Http(
             "/api/v1/promotions",
-            "{\"source\":\"config/wide/\",\"target\":\"config/wide,prod/\",\"preview\":true}"),
+            "{\"source\":\"config/thousand/\",\"target\":\"config/thousand,prod/\",\"preview\":true}"),
         new Http(
             "/api/v1/property-update",
-            "{\"application\":\"wide\",\"profile\":\"prod\",\"from\":\"config/wide/\",\"copy\":["
-                + list(WIDE.count(), i -> '"' + WIDE.key(i).replace("config/wide/", "") + '"')
+            "{\"application\":\"copied\",\"profile\":\"prod\",\"from\":\"dev\",\"copy\":["
+                + list(
+                    COPIED.count(),
+                    i -> '"' + COPIED.key(i).replace("config/copied,dev/", "") + '"')
                 + "]}"),
         new Http(
             "/api/v1/parse?format=json&prefix=" + "x".repeat(500) + "/",
@@ -196,7 +208,8 @@ final class LargeRoutes {
 
   static List<Rpc<?>> rpcs() {
     RequestOp range = RequestOp.newBuilder().setRequestRange(WIDE.range()).build();
-    HistoryScope scope = HistoryScope.newBuilder().setApplication("wide").build();
+    HistoryScope scope =
+        HistoryScope.newBuilder().setPrefix("config/").setApplication("wide").build();
     PlanOptions reveal = PlanOptions.newBuilder().setReveal(true).build();
     return List.of(
         new Rpc<>("/v3/kv/range", KVGrpc.getRangeMethod(), WIDE.range().build()),
@@ -214,7 +227,7 @@ final class LargeRoutes {
         new Rpc<>(
             "/v3/holdfast/schema/properties",
             SchemasGrpc.getPropertiesMethod(),
-            PropertiesRequest.newBuilder().setApplication("wide").build()),
+            PropertiesRequest.newBuilder().setPrefix("config/").setApplication("wide").build()),
         new Rpc<>(
             "/v3/holdfast/schema/list",
             SchemasGrpc.getListMethod(),

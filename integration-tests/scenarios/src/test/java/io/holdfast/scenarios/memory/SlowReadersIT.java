@@ -38,6 +38,7 @@ class SlowReadersIT {
   private static final int READERS = 200;
   private static final int LARGE_BYTES = 32 << 10;
   private static final String RESERVED = "holdfast_memory_reserved_bytes";
+  private static final String DROPPED = "holdfast_slow_clients_dropped_total";
   private static final DataSet OTHER = new DataSet("config/other/p", 1, 100);
 
   @TempDir static Path directory;
@@ -64,45 +65,12 @@ class SlowReadersIT {
 
   static Stream<Http> http() {
     return Stream.concat(
-            LargeRoutes.http().stream(), LargeRoutes.rpcs().stream().map(Rpc::overHttp))
-        .filter(SlowReadersIT::only);
+        LargeRoutes.http().stream(), LargeRoutes.rpcs().stream().map(Rpc::overHttp));
   }
 
   static Stream<Rpc<?>> rpcs() {
-    return Stream.concat(LargeRoutes.rpcs().stream(), Stream.of(LargeRoutes.rangeStream()))
-        .filter(SlowReadersIT::only);
+    return Stream.concat(LargeRoutes.rpcs().stream(), Stream.of(LargeRoutes.rangeStream()));
   }
-
-  static boolean only(Object o) {
-    return o.toString().matches(".*(" + System.getProperty("only", "") + ").*");
-  } // TEMP
-
-  long t0; // TEMP
-
-  @RegisterExtension
-  static final org.junit.jupiter.api.extension.TestWatcher W =
-      new org.junit.jupiter.api.extension.TestWatcher() {
-        public void testFailed(org.junit.jupiter.api.extension.ExtensionContext c, Throwable e) {
-          String s = e.toString().replace('\n', ' ');
-          System.out.println("TIME FAILED " + s.substring(0, Math.min(600, s.length())));
-        }
-      }; // TEMP
-
-  @BeforeEach
-  void t0() {
-    t0 = System.nanoTime();
-  } // TEMP
-
-  @org.junit.jupiter.api.AfterEach
-  void t1(org.junit.jupiter.api.TestInfo i) {
-    System.out.println(
-        "TIME "
-            + (System.nanoTime() - t0) / 1000000
-            + " "
-            + i.getDisplayName().substring(0, Math.min(90, i.getDisplayName().length()))
-            + " alive="
-            + MEMBER.process().isAlive());
-  } // TEMP
 
   @Test
   void everyRouteIsTestedOrKnownToNeedNoTest() throws IOException {
@@ -146,7 +114,6 @@ class SlowReadersIT {
                 web.send(
                     web.postRequest(
                         request.path(), HttpRequest.BodyPublishers.ofString(request.body()))));
-    System.out.println("SIZE " + alone.bytes()); // TEMP
     assertTrue(alone.bytes() > LARGE_BYTES, request + " returns only " + alone.bytes() + " bytes");
     assertPutsGoOn(() -> stall(request, READERS, () -> filled));
   }
@@ -201,20 +168,22 @@ class SlowReadersIT {
     return StalledSockets.send(MEMBER.process(), count, request.path(), request.body(), leave);
   }
 
-  private static boolean isBudgetFilled() {
+  private static boolean isBudgetFilled(double droppedBefore) {
     WebClient.Response page = MEMBER.web().get("/metrics");
     return !page.servedOr(429)
+        || page.metric(DROPPED) > droppedBefore
         || page.metric(RESERVED) > 0.7 * page.metric("holdfast_memory_budget_bytes");
   }
 
   /** Puts while the crowd arrives, and once more when each of its clients has been answered. */
   private void assertPutsGoOn(Callable<AutoCloseable> crowd) throws Exception {
+    double dropped = MEMBER.process().metric(DROPPED);
     FutureTask<AutoCloseable> arrival = new FutureTask<>(crowd);
     new Thread(arrival, "crowd").start();
     try {
       while (!arrival.isDone()) {
         MEMBER.grpc().kv().put(OTHER.put(0));
-        filled = filled || isBudgetFilled();
+        filled = filled || isBudgetFilled(dropped);
         Thread.sleep(100);
       }
       MEMBER.grpc().kv().put(OTHER.put(0));

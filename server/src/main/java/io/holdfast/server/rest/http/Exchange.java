@@ -319,7 +319,9 @@ public final class Exchange {
     if (working == null) {
       working = memory.open();
     }
-    page.checkRetained();
+    if (!written) {
+      page.checkRetained();
+    }
     Optional<ResponseMemory> held = Optional.of(new ResponseMemory(working, ResponseMemory.WHOLE));
     Supplier<T> metered =
         () -> {
@@ -328,7 +330,12 @@ public final class Exchange {
         };
     ClientWork workers = useCases().extensions().get(ClientWork.class);
     // Taking turns already limits how many inputs wait for a worker.
-    return here(workers.compute(caller(), held, turn == null ? inputBytes : 0, metered));
+    return here(workers.compute(caller(), held, turn == null ? inputBytes : 0, metered))
+        .thenApply(
+            result -> {
+              page.countWork(working.bytes());
+              return result;
+            });
   }
 
   /**

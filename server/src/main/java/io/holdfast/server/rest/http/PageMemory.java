@@ -23,6 +23,7 @@ public final class PageMemory {
   private Reservation reservation;
   private long pageBytes;
   private long retainedBytes;
+  private long workBytes;
 
   /** This request's part of {@code heldByAll}. */
   private long bytes;
@@ -68,13 +69,21 @@ public final class PageMemory {
     hold(pageBytes);
   }
 
+  /** Notes what the results of the request's computations hold in a reservation of their own. */
+  void countWork(long totalBytes) {
+    workBytes = totalBytes;
+    hold(pageBytes);
+  }
+
   /**
    * Checks that the request may keep what it has retained while it waits for more memory.
    *
    * @throws Problem 429 if it and other requests hold too much together
    */
   public void checkRetained() {
-    if (retainedBytes > MemoryBudget.SMALL_BYTES && heldByAll.get() > bytes && !hold(pageBytes)) {
+    if (retainedBytes + workBytes > MemoryBudget.SMALL_BYTES
+        && heldByAll.get() > bytes
+        && !hold(pageBytes)) {
       throw refusal();
     }
   }
@@ -89,8 +98,8 @@ public final class PageMemory {
       return false;
     }
     pageBytes = totalPageBytes;
-    long total = pageBytes + retainedBytes;
-    reservation().resize(total);
+    reservation().resize(pageBytes + retainedBytes);
+    long total = pageBytes + retainedBytes + workBytes;
     long all = heldByAll.addAndGet(total - bytes);
     bytes = total;
     return total <= MemoryBudget.SMALL_BYTES || all <= request.budget().limitBytes() / 3;
