@@ -117,11 +117,18 @@ class ConsoleIT {
     visit("browsing");
   }
 
-  /** Before the visits that leave approval rules, which protect the shared layer too. */
+  /** The approval rules of other visits would protect the shared layer that this one writes. */
   @Test
-  @Order(3)
-  void anApplicationsPropertiesAreEditedAndCompared() {
-    visit("application");
+  void anApplicationsPropertiesAreEditedAndCompared(@TempDir Path folder) {
+    try (Cluster single =
+        new Cluster.Plan(Flavor.HOLDFAST, 1, folder)
+            .flags(
+                "--encryption-key-file=" + directory.resolve("key"),
+                "--audit-log=" + folder.resolve("audit.log"))
+            .start()) {
+      single.awaitLeader(PATIENCE);
+      browser.visit("http://" + address(single.member(0)), "application");
+    }
   }
 
   /** It leaves a draft that waits for approval, so this visit has a store of its own. */
