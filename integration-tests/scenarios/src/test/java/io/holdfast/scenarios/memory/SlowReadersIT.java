@@ -90,7 +90,8 @@ class SlowReadersIT {
                           method ->
                               unknown.add(method.toUpperCase(Locale.ROOT) + " " + path.getKey())));
     }
-    unknown.removeIf(route -> route.startsWith("PARAMETERS "));
+    // A response to HEAD has no body.
+    unknown.removeIf(route -> route.startsWith("PARAMETERS ") || route.startsWith("HEAD "));
     assertTrue(unknown.contains("GET /api/v1/properties"), unknown::toString);
     try (InputStream list = getClass().getResourceAsStream("other-routes.txt")) {
       new String(list.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(unknown::remove);
