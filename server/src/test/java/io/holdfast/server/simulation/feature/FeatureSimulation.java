@@ -5,6 +5,7 @@ import io.holdfast.server.backupfile.archive.ArchivePlace;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.ArchiveOptions;
 import io.holdfast.server.member.config.MemberConfig;
+import io.holdfast.server.raft.message.AppendEntries;
 import io.holdfast.server.raft.message.Heartbeat;
 import io.holdfast.server.raft.message.Message;
 import io.holdfast.server.raft.message.ReadIndex;
@@ -84,7 +85,8 @@ final class FeatureSimulation implements Cluster.Extension {
     rules = new Rules(cluster, coverage, random.split());
     tenant = new ChangingTenant(cluster, random.split());
     workload = new Workload(cluster, rules, coverage, random.split());
-    if (bugs.contains(PlantedFeatureBug.SILENCE_TAKEN_FOR_A_QUIET_LEADER)) {
+    if (bugs.contains(PlantedFeatureBug.SILENCE_TAKEN_FOR_A_QUIET_LEADER)
+        || bugs.contains(PlantedFeatureBug.RULES_OF_A_STALE_STATE)) {
       workload.tolerateStaleReads();
     }
     operator = new Operator(cluster, random.split(), workload::welcome);
@@ -231,11 +233,27 @@ final class FeatureSimulation implements Cluster.Extension {
 
   @Override
   public Message delivered(Machine to, Message message) {
-    boolean trustsEmptyState =
-        bugs.contains(PlantedFeatureBug.RULES_OF_A_STALE_STATE)
-            && member(to).filter(member -> !member.auth().isEnabled()).isPresent()
-            && to.isJoiner();
-    return trustsEmptyState ? withNothingToWaitFor(message) : message;
+    if (!bugs.contains(PlantedFeatureBug.RULES_OF_A_STALE_STATE) || !to.isJoiner()) {
+      return message;
+    }
+    return message instanceof AppendEntries append
+        ? firstEntryOf(append)
+        : withNothingToWaitFor(message);
+  }
+
+  /**
+   * Slows down a member that catches up. An empty member is safe even with the bug, because its
+   * first write waits for the feature level, which comes before the rules in the log.
+   */
+  private static Message firstEntryOf(AppendEntries append) {
+    return new AppendEntries(
+        append.from(),
+        append.to(),
+        append.term(),
+        append.prevLogIndex(),
+        append.prevLogTerm(),
+        append.entries().stream().limit(1).toList(),
+        append.leaderCommit());
   }
 
   @Override

@@ -7,7 +7,7 @@ import java.util.Set;
 public enum PlantedFeatureBug {
   /** After a pause inside a step, the rest of the step sees the time from before the pause. */
   CLOCK_READ_ONCE_PER_STEP(Workload.READS_ARE_CURRENT),
-  /** A new member takes its empty state for one that has caught up. */
+  /** A new member takes its incomplete state for one that has caught up. */
   RULES_OF_A_STALE_STATE(PlaintextCheck.NO_PLAINTEXT),
   /** A read-only member that is cut off keeps its leader, and believes that nothing is written. */
   SILENCE_TAKEN_FOR_A_QUIET_LEADER(RestoreCheck.EQUALS_HISTORY_AT_TIME);
