@@ -23,8 +23,8 @@ public interface Integrity {
   /**
    * A member's answer.
    *
-   * @param hash empty when the member cannot hash up to that revision: it has not reached it, or
-   *     has compacted it
+   * @param hash ends earlier if the member has not reached the revision; empty if it has compacted
+   *     it
    * @param repairing whether its log was lost and is not whole again
    * @param encryptionKeys the ids of those that it has
    * @param usage empty when the member is of a release that does not tell it

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -100,10 +101,7 @@ class CorruptionClusterTest {
               Stream.of(0, 1, 2)
                   .anyMatch(i -> cluster.member(i).counters().integrity().comparisonsTotal() > 1));
       assertEquals(List.of(), cluster.member(victim).maintenance().knownAlarms());
-      cluster.stopMember(victim);
-      falsify(store(victim));
-      cluster.startMember(victim, fatal::add);
-      cluster.putMany((victim + 1) % TestCluster.SIZE, 20, KEYS);
+      restartFalsified(cluster, victim);
       awaitTrue("the end of the member that differs", () -> !fatal.isEmpty());
       Alarm expected = new Alarm(AlarmType.CORRUPT, cluster.member(victim).memberId());
       awaitTrue(
@@ -120,6 +118,43 @@ class CorruptionClusterTest {
       cluster.put((victim + 1) % TestCluster.SIZE, "meanwhile", "served");
       comesBackWell(cluster, victim);
     }
+  }
+
+  @Test
+  void aLeaderWithRevisionsThatTheOthersLackIsNamed() throws Exception {
+    AtomicInteger checkMillis = new AtomicInteger();
+    try (TestCluster cluster =
+        TestCluster.start(
+            directory,
+            FIRST_PORT,
+            settings ->
+                settings.integrity(
+                    IntegrityOptions.defaults().withCorruptCheckMillis(checkMillis.get())))) {
+      int victim = (cluster.awaitLeader() + 1) % TestCluster.SIZE;
+      // Only the victim compares, and so only as the leader.
+      checkMillis.set(200);
+      restartFalsified(cluster, victim);
+      awaitTrue(
+          "the end of the leader that differs",
+          () -> {
+            Member other = cluster.member((victim + 1) % TestCluster.SIZE);
+            long victimId = cluster.member(victim).memberId();
+            if (other.health().leaderId() != victimId) {
+              Stream.of(0, 1, 2).forEach(i -> cluster.member(i).maintenance().moveLeader(victimId));
+            }
+            return !fatal.isEmpty();
+          });
+      assertTrue(fatal.get(0).getMessage().contains("CORRUPT alarm"), fatal.get(0).getMessage());
+    }
+  }
+
+  /** The member is never far behind, or the leader's snapshot would replace the false data. */
+  private void restartFalsified(TestCluster cluster, int victim) throws Exception {
+    cluster.put(victim, "applied", "everything");
+    cluster.stopMember(victim);
+    falsify(store(victim));
+    cluster.startMember(victim, fatal::add);
+    cluster.put((victim + 1) % TestCluster.SIZE, "after", "the false revision");
   }
 
   @Test

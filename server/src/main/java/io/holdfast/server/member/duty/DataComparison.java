@@ -118,10 +118,10 @@ public final class DataComparison implements Duty {
     }
     MvccStore store = member.store();
     try {
-      HashKv hash = store.hashKv(revision);
+      HashKv hash = store.hashKv(Math.min(revision, store.currentRevision()));
       return Optional.of(
           new Integrity.StateHash(hash.hash(), hash.hashRevision(), hash.compactRevision()));
-    } catch (StoreException compactedOrNotReached) {
+    } catch (StoreException compacted) {
       return Optional.empty();
     } catch (CorruptRecordException e) {
       if (store == member.store()) {

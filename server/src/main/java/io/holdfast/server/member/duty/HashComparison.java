@@ -7,6 +7,7 @@ import io.holdfast.server.transport.Integrity;
 import io.holdfast.server.transport.Integrity.Report;
 import io.holdfast.server.transport.Integrity.StateHash;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,9 +21,10 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
- * Compares the members' histories by their hashes. All hash up to the same revision, and only
- * hashes with the same compact revision are compared. A member that cannot be asked, or has no such
- * hash, has not passed: it is neither right nor wrong, and is counted as not compared.
+ * Compares the members' histories by their hashes. All hash up to the latest revision that a
+ * majority has reached, and only hashes with the same compact revision are compared. A member that
+ * cannot be asked, or has no such hash, has not passed: it is neither right nor wrong, and is
+ * counted as not compared.
  *
  * <p>Where a majority of all voters agrees, the members that differ from it are wrong, by name.
  * Where members differ and no majority agrees, it cannot be told who is right. Either has to be
@@ -82,7 +84,29 @@ public final class HashComparison {
    * @return the alarms that two rounds in a row call for
    */
   CompletionStage<Set<Alarm>> round(Set<Long> voters) {
-    long revision = currentRevision.getAsLong();
+    long latest = currentRevision.getAsLong();
+    return ask(voters, latest)
+        .thenCompose(
+            first -> {
+              long revision = reachedByMajority(first, voters.size()).orElse(latest);
+              CompletionStage<Map<Long, StateHash>> hashes =
+                  revision < latest
+                      ? ask(voters, revision)
+                      : CompletableFuture.completedStage(first);
+              return hashes.thenApply(all -> confirm(judge(self, voters.size(), all), revision));
+            });
+  }
+
+  /** A corrupt leader can have revisions that the others never reach. */
+  private static Optional<Long> reachedByMajority(Map<Long, StateHash> hashes, int voters) {
+    return hashes.values().stream()
+        .map(StateHash::revision)
+        .sorted(Comparator.reverseOrder())
+        .skip(voters / 2)
+        .findFirst();
+  }
+
+  private CompletionStage<Map<Long, StateHash>> ask(Set<Long> voters, long revision) {
     List<Long> ids = List.copyOf(voters);
     List<CompletableFuture<Optional<StateHash>>> answers = new ArrayList<>();
     for (Long id : ids) {
@@ -105,7 +129,7 @@ public final class HashComparison {
                   hashes.put(ids.get(i), hash.get());
                 }
               }
-              return confirm(judge(self, voters.size(), hashes), revision);
+              return hashes;
             });
   }
 
