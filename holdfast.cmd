@@ -22,9 +22,9 @@ exit /b 1
 rem This jar names the libraries of its own release, so those of an older one are never loaded.
 set "_jar=%_root%app\quarkus-run.jar"
 if exist "%_jar%" goto run
-set "_jar=%_root%server\target\quarkus-app\quarkus-run.jar"
+set "_jar=%_root%server\app\target\quarkus-app\quarkus-run.jar"
 if "%HOLDFAST_BUILD%"=="never" if exist "%_jar%" goto run
-"%_java%" -XX:TieredStopAtLevel=1 "%_root%server\src\build\BuildIfStale.java" "%_root%." "%_command%" <nul
+"%_java%" -XX:TieredStopAtLevel=1 "%_root%server\app\src\build\BuildIfStale.java" "%_root%." "%_command%" <nul
 if errorlevel 1 exit /b 1
 
 :run
@@ -34,13 +34,12 @@ if "%_command%"=="server" set "_options=-Xms20m -XX:NewSize=8m -XX:MaxNewSize=88
 set "_options=%_options% -XX:+UseSerialGC -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8"
 rem Netty and Quarkus need these from Java 24 on.
 set "_options=%_options% --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow --add-opens=java.base/java.lang=ALL-UNNAMED"
-set "_demo=%_root%integration-tests\demo\target\quarkus-app\quarkus-run.jar"
 
 rem Output is UTF-8, so the console is switched to it meanwhile. chcp would consume the standard input.
 set "_code_page="
 for /f "tokens=2 delims=:." %%p in ('chcp ^<nul') do set "_code_page=%%p"
 if defined _code_page chcp 65001 <nul >nul
-"%_java%" %_options% "-Dholdfast.demo.jar=%_demo%" "-Dholdfast.home=%_root%." %JAVA_OPTS% %HOLDFAST_OPTS% -jar "%_jar%" _HOLDFAST_ARGUMENTS
+"%_java%" %_options% "-Dholdfast.home=%_root%." %JAVA_OPTS% %HOLDFAST_OPTS% -jar "%_jar%" _HOLDFAST_ARGUMENTS
 set "_status=%ERRORLEVEL%"
 if defined _code_page chcp %_code_page% <nul >nul
 exit /b %_status%

@@ -18,28 +18,30 @@
   </licenses>
 
   <modules>
-    <module>bom</module>
-    <module>api</module>
-    <module>formats</module>
-    <module>driver</module>
-    <module>driver-cdi</module>
-    <module>coordination</module>
-    <module>jdbc</module>
-    <module>config-core</module>
-    <module>config-source</module>
-    <module>spring-boot-starter</module>
-    <module>adapters</module>
-    <module>common</module>
-    <module>raft</module>
-    <module>store</module>
-    <module>support</module>
-    <module>cli</module>
-    <module>server</module>
-    <module>testing</module>
-    <module>quarkus/runtime</module>
-    <module>quarkus/deployment</module>
-    <module>quarkus/application</module>
-    <module>packaging/libraries</module>
+    <module>config-source/bom</module>
+    <module>driver/api</module>
+    <module>config-source/formats</module>
+    <module>driver/core</module>
+    <module>driver/cdi</module>
+    <module>driver/coordination</module>
+    <module>driver/jdbc</module>
+    <module>config-source/core</module>
+    <module>config-source/microprofile</module>
+    <module>config-source/spring</module>
+    <module>config-source/adapters</module>
+    <module>server/common</module>
+    <module>server/raft</module>
+    <module>server/store</module>
+    <module>server/support</module>
+    <module>server/cli</module>
+    <module>server/member</module>
+    <module>server/configuration</module>
+    <module>server/app</module>
+    <module>config-source/testing</module>
+    <module>config-source/quarkus/runtime</module>
+    <module>config-source/quarkus/deployment</module>
+    <module>config-source/quarkus/application</module>
+    <module>src/main/packaging/libraries</module>
     <module>integration-tests</module>
   </modules>
 
@@ -53,7 +55,7 @@
     <!-- Ahead of the platform's own versions, for their security and bug fixes. Delete an override when the platform
          has caught up; PlatformVersionsTest fails for one that is behind. -->
     <netty.version>4.1.142.Final</netty.version>
-    <vertx.version>4.5.36</vertx.version>
+    <vertx.version>4.5.38</vertx.version>
     <jackson.version>2.21.10</jackson.version>
     <micrometer.version>1.16.9</micrometer.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -64,7 +66,7 @@
     <h2-mvstore.version>2.4.240</h2-mvstore.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
     <codemirror.version>5.65.21</codemirror.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <!-- The same as that of the platform. -->
     <grpc.version>1.79.0</grpc.version>
     <protobuf.version>4.32.1</protobuf.version>
@@ -95,7 +97,7 @@
     <!-- Parsing every file takes a minute, which "mvnw test" does not wait for. -->
     <format.check.phase>verify</format.check.phase>
 
-    <!-- For the execution "licenses": its output, its preface in packaging/licenses, and a pattern of the dependencies
+    <!-- For the execution "licenses": its output, its preface in src/main/packaging/licenses, and a pattern of the dependencies
          that are not shipped. The defaults are for shaded jars, which leave out annotations. -->
     <holdfast.licenses.file>${project.build.outputDirectory}/META-INF/THIRD-PARTY.txt</holdfast.licenses.file>
     <holdfast.licenses.preface>shaded.txt</holdfast.licenses.preface>
@@ -105,26 +107,26 @@
     <spring-boot.version>4.0.11</spring-boot.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
-    <shedlock.version>7.9.0</shedlock.version>
-    <openfeature.version>1.22.0</openfeature.version>
-    <json-logic.version>1.1.0</json-logic.version>
-    <hikaricp.version>6.3.3</hikaricp.version>
+    <shedlock.version>7.12.0</shedlock.version>
+    <openfeature.version>1.23.0</openfeature.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
 
-    <weld.version>6.0.4.Final</weld.version>
-    <archunit.version>1.4.2</archunit.version>
-    <jqwik.version>1.9.3</jqwik.version>
+    <weld.version>6.0.5.Final</weld.version>
+    <archunit.version>1.5.1</archunit.version>
+    <jqwik.version>1.10.1</jqwik.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <surefire-plugin.version>3.5.6</surefire-plugin.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <surefire-plugin.version>3.7.0</surefire-plugin.version>
     <jandex-plugin.version>3.5.3</jandex-plugin.version>
     <smallrye-open-api.version>4.2.4</smallrye-open-api.version>
     <protobuf-plugin.version>0.6.1</protobuf-plugin.version>
     <os-plugin.version>1.7.1</os-plugin.version>
-    <dependency-plugin.version>3.8.1</dependency-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <shade-plugin.version>3.6.2</shade-plugin.version>
     <!-- The last one that runs on JDK 17. -->
     <error-prone.version>2.42.0</error-prone.version>
+    <!-- The latest refuses the formatter below on JDK 25, and one version must serve both JDKs. -->
     <spotless-plugin.version>3.1.0</spotless-plugin.version>
     <!-- The last google-java-format that runs on JDK 17. -->
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -349,7 +351,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <executions>
             <!-- Test classes that the tests of other modules use. A module adds the goal. -->
             <execution>
@@ -364,7 +366,7 @@
               <id>no-javadoc</id>
               <configuration>
                 <classifier>javadoc</classifier>
-                <classesDirectory>${maven.multiModuleProjectDirectory}/packaging/no-javadoc</classesDirectory>
+                <classesDirectory>${maven.multiModuleProjectDirectory}/src/main/packaging/no-javadoc</classesDirectory>
               </configuration>
             </execution>
           </executions>
@@ -404,7 +406,8 @@
             <forkCount>${tests.slow.forks}</forkCount>
             <!-- Here each test has a limit of its own. -->
             <forkedProcessTimeoutInSeconds>0</forkedProcessTimeoutInSeconds>
-            <argLine>@{argLine} ${tests.jvm}</argLine>
+            <!-- Tests run commands in the common pool. From JDK 25 on, it has only one thread on two cores. -->
+            <argLine>@{argLine} ${tests.jvm} -Djava.util.concurrent.ForkJoinPool.common.parallelism=8</argLine>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${tests.slow.timeout}</junit.jupiter.execution.timeout.default>
               <!-- In a thread of its own, for what reads from a process or a socket heeds no interruption. -->
@@ -437,7 +440,7 @@
         <plugin>
           <groupId>io.github.git-commit-id</groupId>
           <artifactId>git-commit-id-maven-plugin</artifactId>
-          <version>9.2.0</version>
+          <version>10.1.1</version>
           <configuration>
             <!-- Faster than JGit. -->
             <useNativeGit>true</useNativeGit>
@@ -457,13 +460,13 @@
         </plugin>
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
           <dependencies>
-            <!-- For driver/src/build/PatchLibraries.java. -->
+            <!-- For driver/core/src/build/PatchLibraries.java. -->
             <dependency>
               <groupId>org.ow2.asm</groupId>
               <artifactId>asm-tree</artifactId>
-              <version>9.9.1</version>
+              <version>9.11.1</version>
             </dependency>
             <!-- Only for its copy of the SPDX license texts. -->
             <dependency>
@@ -480,7 +483,7 @@
               <phase>prepare-package</phase>
               <configuration>
                 <target>
-                  <ant antfile="${maven.multiModuleProjectDirectory}/packaging/licenses/collect.xml" inheritRefs="true">
+                  <ant antfile="${maven.multiModuleProjectDirectory}/src/main/packaging/licenses/collect.xml" inheritRefs="true">
                     <property name="licenses.repository" value="${settings.localRepository}"/>
                   </ant>
                 </target>
@@ -645,7 +648,7 @@
     <profile>
       <id>long-suites</id>
       <modules>
-        <module>benchmarks</module>
+        <module>integration-tests/benchmarks</module>
       </modules>
       <build>
         <pluginManagement>
@@ -738,7 +741,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -768,11 +771,11 @@
         </plugins>
       </build>
     </profile>
-    <!-- For "packaging/build release": the packages, and an SBOM and third-party notices for each artifact. -->
+    <!-- For "src/main/packaging/build release": the packages, and an SBOM and third-party notices for each artifact. -->
     <profile>
       <id>release</id>
       <modules>
-        <module>packaging</module>
+        <module>src/main/packaging</module>
       </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -782,7 +785,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <configuration>
               <outputFormat>json</outputFormat>
               <outputName>sbom.cdx</outputName>
@@ -801,7 +804,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.7.1</version>
+            <version>2.11.1</version>
             <configuration>
               <outputDirectory>${project.build.directory}/notices</outputDirectory>
               <acceptPomPackaging>true</acceptPomPackaging>
@@ -822,7 +825,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <goals>
@@ -843,14 +846,14 @@
         </plugins>
       </build>
     </profile>
-    <!-- For the scripts in benchmarks/. -->
+    <!-- For the scripts in integration-tests/benchmarks. -->
     <profile>
       <id>benchmarks</id>
       <modules>
-        <module>benchmarks</module>
+        <module>integration-tests/benchmarks</module>
       </modules>
     </profile>
-    <!-- A chunk of seeds that no run has had yet, into server/src/test/soak-ledger.md. -->
+    <!-- A chunk of seeds that no run has had yet, into server/app/src/test/soak-ledger.md. -->
     <profile>
       <id>soak</id>
       <properties>

@@ -7,9 +7,9 @@ updates:
       - /
       # These are not modules of the default build.
       - /examples/*
-      - /packaging
-      - /benchmarks
-      - /benchmarks/*
+      - /src/main/packaging
+      - /integration-tests/benchmarks
+      - /integration-tests/benchmarks/*
       - /integration-tests/runtimes/helidon
       - /integration-tests/runtimes/newest-*
     schedule:

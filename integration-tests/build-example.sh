@@ -28,22 +28,23 @@ stage() { # stage ARTIFACT POM [JAR]
 }
 
 stage holdfast-parent "$root/pom.xml"
-stage holdfast-bom "$root/bom/pom.xml"
-for module in config-source spring-boot-starter; do
+stage holdfast-bom "$root/config-source/bom/pom.xml"
+for library in config-source:microprofile spring-boot-starter:spring; do
+  artifact=holdfast-${library%:*} module=config-source/${library#*:}
   target=$root/$module/target
   [ -f "$target/reduced-pom.xml" ] || fail "$module is not packaged; run ./mvnw -DskipTests -pl $module -am package"
-  stage "holdfast-$module" "$target/reduced-pom.xml" "$target/holdfast-$module-$version.jar"
+  stage "$artifact" "$target/reduced-pom.xml" "$target/$artifact-$version.jar"
 done
 
 if [[ " ${*:4} " == *" -Pcoordination "* ]]; then
-  stage holdfast-coordination "$root/coordination/pom.xml"
-  for module in driver driver-cdi adapters/{common,quarkus-scheduler,shedlock,spring-cloud-discovery,stork}; do
+  stage holdfast-coordination "$root/driver/coordination/pom.xml"
+  for module in driver/{core,cdi} config-source/adapters/{common,quarkus-scheduler,shedlock,spring-cloud-discovery,stork}; do
     artifact=$(sed -n 's:^  <artifactId>\(.*\)</artifactId>.*:\1:p' "$root/$module/pom.xml")
     jar=$root/$module/target/$artifact-$version.jar
     [ -f "$jar" ] || fail "$module is not packaged; run ./mvnw -DskipTests -pl $module -am package"
     stage "$artifact" "$root/$module/pom.xml" "$jar"
   done
-  cp -p "$root/driver/target/holdfast-driver-$version-all.jar" \
+  cp -p "$root/driver/core/target/holdfast-driver-$version-all.jar" \
     "$repository/io/holdfast/holdfast-driver/$staged_version/holdfast-driver-$staged_version-all.jar"
 fi
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows docs/java/first-application.md word by word: installs the library, builds the examples and the other applications of
+# Follows docs/applications/setup.md: installs the library, builds the examples and the other applications of
 # that page in a temporary folder, and sees each follow a key of a real store.
 #
 #   integration-tests/own-application.sh [--repository DIR] [--deployed URL] [--package FILE] [maven] [spring] [gradle] [plain] [plain-gradle]
@@ -13,7 +13,7 @@
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-page=$root/docs/java/first-application.md
+page=$root/docs/applications/setup.md
 repository=() parts=() deployed='' package='' holdfast=$root/holdfast
 while [ $# -gt 0 ]; do
   case $1 in
@@ -45,6 +45,53 @@ write_files() { # write_files FOLDER
     /^```/ && name { file = name; sub(/[^\/]*$/, "", name); system("mkdir -p " name); printf "" > file; next }
     file { print > file }
     /^[^`]/ && !file { name = "" }' "$page"
+  write_plain_builds "$1/plain" "$(sed -n "s/.*holdfast-bom:\([^']*\)'.*/\1/p" "$page")"
+}
+
+# The page shows only the class of the plain application.
+write_plain_builds() { # write_plain_builds FOLDER VERSION
+  local library=$2
+  cat >"$1/pom.xml" <<EOF
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId>
+  <artifactId>plain</artifactId>
+  <version>1</version>
+  <properties>
+    <maven.compiler.release>17</maven.compiler.release>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>io.smallrye.config</groupId>
+      <artifactId>smallrye-config</artifactId>
+      <version>3.15.1</version>
+    </dependency>
+    <dependency>
+      <groupId>io.holdfast</groupId>
+      <artifactId>holdfast-config-source</artifactId>
+      <version>$library</version>
+    </dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.14.1</version>
+      </plugin>
+    </plugins>
+  </build>
+</project>
+EOF
+  cat >"$1/build.gradle" <<EOF
+plugins { id 'application' }
+repositories { mavenCentral(); mavenLocal() }
+dependencies {
+  implementation 'io.smallrye.config:smallrye-config:3.15.1'
+  implementation 'io.holdfast:holdfast-config-source:$library'
+}
+application { mainClass = 'com.example.Plain' }
+EOF
 }
 
 copy_example() { # copy_example NAME FOLDER
@@ -96,7 +143,7 @@ if [ -n "$package" ]; then
   mkdir "$work/package"
   tar -xzf "$package" -C "$work/package" --strip-components 1
   root=$work/package
-  page=$root/docs/java/first-application.md holdfast=$root/holdfast
+  page=$root/docs/applications/setup.md holdfast=$root/holdfast
 fi
 # An empty local repository, so that nothing that is installed can stand in for the release.
 [ -z "$deployed$package" ] || [ "${#repository[@]}" -gt 0 ] || repository=("-Dmaven.repo.local=$work/repository")

@@ -22,7 +22,7 @@ if [ "$1" != --inside ]; then
     esac
   done
   # Builds the program and downloads the packaging plugins while there is a network.
-  "$root/packaging/build" archive deb >/dev/null
+  "$root/src/main/packaging/build" archive deb >/dev/null
   if [ "$*" != clone ] && [ ! -d "$debian" ]; then
     rm -rf "$debian.part"
     mkdir -p "$debian.part"

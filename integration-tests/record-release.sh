@@ -18,7 +18,7 @@ if [ ! -e "$tree/built" ]; then
   mkdir -p "$tree"
   git archive "$commit" | tar -x -C "$tree"
   (cd "$tree" && ./mvnw -B -ntp -DskipTests -Dspotless.check.skip=true \
-    -pl driver-cdi,jdbc,spring-boot-starter,quarkus/deployment,adapters -am package)
+    -pl driver/cdi,driver/jdbc,config-source/spring,config-source/quarkus/deployment,config-source/adapters -am package)
   HOLDFAST_BUILD=never "$tree/holdfast" prepare
   touch "$tree/built"
 fi

@@ -26,7 +26,7 @@ build_with_throw_away_key() {
   mkdir -m 700 "$GNUPGHOME"
   gpg --quiet --batch --pinentry-mode loopback --passphrase dry-run --quick-generate-key 'Dry Run <dry-run@example.com>' rsa3072 sign 1d
   git clone --quiet "$root" "$work/clone"
-  HOLDFAST_KEY_PASSPHRASE=dry-run "$work/clone/packaging/build" release "$version" -Dholdfast.url=https://example.com/holdfast \
+  HOLDFAST_KEY_PASSPHRASE=dry-run "$work/clone/src/main/packaging/build" release "$version" -Dholdfast.url=https://example.com/holdfast \
     '-Dholdfast.maintainer=Dry Run <dry-run@example.com>' -Dholdfast.key=dry-run@example.com -Dholdfast.group=com.example.holdfast
 }
 

@@ -1,4 +1,4 @@
-# The quick suite on each platform, and a trial release. The full suite is .ci/run.
+# The suite of .ci/run on Linux, the quick suite on each platform, and a trial release.
 name: Build
 
 on:
@@ -11,6 +11,9 @@ permissions:
   contents: read
 
 jobs:
+  suite:
+    uses: ./.github/workflows/suite.yml
+
   test:
     strategy:
       fail-fast: false
@@ -62,7 +65,7 @@ jobs:
           cache: maven
       - name: Deploy to a directory
         run: >-
-          packaging/build release "-Dholdfast.repository=file://$RUNNER_TEMP/repository"
+          src/main/packaging/build release "-Dholdfast.repository=file://$RUNNER_TEMP/repository"
           "-Dholdfast.maintainer=$(git log -1 --format='%an <%ae>')"
           "-Dholdfast.url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - name: Build applications against it

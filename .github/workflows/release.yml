@@ -1,4 +1,4 @@
-# Publishes a release for a tag such as v1.0.0. docs/operations/releases.md lists the variables and secrets.
+# Publishes a release for a tag such as v1.0.0. docs/internals/releases.md lists the variables and secrets.
 name: Release
 
 on:
@@ -12,22 +12,14 @@ concurrency: release
 
 jobs:
   test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 30
-    steps:
-      - uses: actions/checkout@v5
-        with:
-          persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-      - run: ./mvnw -B -ntp -T2 test
+    uses: ./.github/workflows/suite.yml
+    with:
+      arguments: --all
 
   release:
     needs: test
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     environment: release
     permissions:
       contents: write
@@ -35,8 +27,6 @@ jobs:
     defaults:
       run:
         shell: bash
-    env:
-      CENTRAL: https://central.sonatype.com/api/v1/publisher
     steps:
       - uses: actions/checkout@v5
         with:
@@ -59,29 +49,18 @@ jobs:
           gpg --batch --import <<<"$SIGNING_KEY"
           unset SIGNING_KEY
           key=$(gpg --list-secret-keys --with-colons | awk -F : '$1 == "fpr" && !seen++ { print $10 }')
-          packaging/build release "$VERSION" "-Dholdfast.url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
+          src/main/packaging/build release "$VERSION" "-Dholdfast.url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
             "-Dholdfast.maintainer=$MAINTAINER" "-Dholdfast.group=$GROUP" "-Dholdfast.image=$IMAGE" "-Dholdfast.key=$key"
           gpg --batch --yes --delete-secret-keys "$key"
       - name: Check the bundle, the tarball and the image
         run: |
           integration-tests/release.sh --built "$VERSION"
           docker run --rm "$IMAGE:$VERSION" --version | grep -Fx "Holdfast Version: $VERSION"
-      - name: Upload the bundle, and wait for its validation
+      # Maven Central is the step that is most likely to refuse, so nothing else is public before it has the version.
+      - name: Publish the bundle, and wait until Maven Central has it
         env:
           CENTRAL_TOKEN: ${{ secrets.CENTRAL_USERNAME }}:${{ secrets.CENTRAL_PASSWORD }}
-        run: |
-          central() { curl -sS --fail-with-body -X POST -H @<(echo "Authorization: Bearer $(printf %s "$CENTRAL_TOKEN" | base64 -w 0)") "$@"; }
-          id=$(central -F "bundle=@target/packages/holdfast-$VERSION-central.zip" "$CENTRAL/upload?publishingType=USER_MANAGED")
-          echo "DEPLOYMENT=$id" >>"$GITHUB_ENV"
-          while status=$(central --retry 5 "$CENTRAL/status?id=$id"); do
-            case $(jq -r .deploymentState <<<"$status") in
-              VALIDATED) exit 0 ;;
-              PENDING | VALIDATING) sleep 15 ;;
-              *) break ;;
-            esac
-          done
-          echo "$status"
-          exit 1
+        run: src/main/packaging/publish "target/packages/holdfast-$VERSION-central.zip"
       - name: Push the image and the chart
         env:
           TOKEN: ${{ github.token }}
@@ -98,10 +77,3 @@ jobs:
           [[ $VERSION != *-* ]] || options+=(--prerelease)
           gh release create "$GITHUB_REF_NAME" "${options[@]}" \
             --notes "See the [changelog]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/CHANGELOG.md)." target/packages/*
-      # Last, because Maven Central never removes a version.
-      - name: Publish the bundle
-        env:
-          CENTRAL_TOKEN: ${{ secrets.CENTRAL_USERNAME }}:${{ secrets.CENTRAL_PASSWORD }}
-        run: |
-          curl -sS --fail-with-body -X POST -H @<(echo "Authorization: Bearer $(printf %s "$CENTRAL_TOKEN" | base64 -w 0)") \
-            "$CENTRAL/deployment/$DEPLOYMENT"

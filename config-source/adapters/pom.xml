@@ -8,7 +8,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../pom.xml</relativePath>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>holdfast-adapters</artifactId>
   <name>Holdfast adapters</name>
@@ -24,7 +24,7 @@
   </modules>
 
   <dependencies>
-    <!-- So that "-pl adapters -am" builds them all. Applications depend on single adapters. -->
+    <!-- So that "-pl config-source/adapters -am" builds them all. Applications depend on single adapters. -->
     <dependency>
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-shedlock</artifactId>

@@ -7,6 +7,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>holdfast-config-source</artifactId>
@@ -66,6 +67,13 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- The connection pool of Quarkus, which gets new credentials where it is present. -->
+    <dependency>
+      <groupId>io.agroal</groupId>
+      <artifactId>agroal-pool</artifactId>
+      <scope>provided</scope>
+      <optional>true</optional>
     </dependency>
     <!-- Only WildFly's service container reports that a failed deployment is removed. -->
     <dependency>
@@ -204,7 +212,7 @@
             </fileSet>
             <fileSet>
               <!-- A <dependency> would have to be packaged, which "mvnw test" does not do. -->
-              <directory>${project.basedir}/../config-core/target/classes</directory>
+              <directory>${project.basedir}/../core/target/classes</directory>
               <includes>
                 <include>io/holdfast/config/Live.class</include>
               </includes>
@@ -241,12 +249,12 @@
       <!-- Three quarters of those libraries are never called: the jar becomes small. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <dependencies>
           <dependency>
             <groupId>com.guardsquare</groupId>
             <artifactId>proguard-base</artifactId>
-            <version>7.8.2</version>
+            <version>7.10.0</version>
           </dependency>
         </dependencies>
         <executions>
@@ -265,7 +273,7 @@
             <configuration>
               <skip>${holdfast.relocated.skip}</skip>
               <target>
-                <ant antfile="${project.basedir}/../driver/src/build/shrink.xml" inheritRefs="true">
+                <ant antfile="${project.basedir}/../../driver/core/src/build/shrink.xml" inheritRefs="true">
                   <property name="jar" value="${project.build.directory}/${project.build.finalName}.jar"/>
                   <property name="libraries" value="${shaded.package}"/>
                   <property name="folder" value="${project.build.directory}/shrink"/>
@@ -287,7 +295,7 @@
         <configuration>
           <classpathDependencyExcludes>io.quarkus:quarkus-core</classpathDependencyExcludes>
           <!-- Shading has made the folder of its reduced pom the module's own. -->
-          <workingDirectory>${maven.multiModuleProjectDirectory}/config-source</workingDirectory>
+          <workingDirectory>${maven.multiModuleProjectDirectory}/config-source/microprofile</workingDirectory>
         </configuration>
         <executions>
           <execution>
@@ -335,7 +343,7 @@
         </plugins>
       </build>
       <properties>
-        <core.sources>${maven.multiModuleProjectDirectory}/config-core/src/main/java</core.sources>
+        <core.sources>${maven.multiModuleProjectDirectory}/config-source/core/src/main/java</core.sources>
       </properties>
     </profile>
   </profiles>

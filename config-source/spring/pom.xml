@@ -7,6 +7,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>holdfast-spring-boot-starter</artifactId>
@@ -90,6 +91,19 @@
       <artifactId>micrometer-core</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- Rollouts count the errors in whichever of the two the application uses. -->
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>1.6.10</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.logging.log4j</groupId>
+      <artifactId>log4j-core</artifactId>
+      <version>2.26.1</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>jakarta.validation</groupId>
       <artifactId>jakarta.validation-api</artifactId>
@@ -149,12 +163,12 @@
       <!-- Three quarters of those libraries are never called: the jar becomes small. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <dependencies>
           <dependency>
             <groupId>com.guardsquare</groupId>
             <artifactId>proguard-base</artifactId>
-            <version>7.8.2</version>
+            <version>7.10.0</version>
           </dependency>
         </dependencies>
         <executions>
@@ -173,7 +187,7 @@
             <configuration>
               <skip>${holdfast.relocated.skip}</skip>
               <target>
-                <ant antfile="${project.basedir}/../driver/src/build/shrink.xml" inheritRefs="true">
+                <ant antfile="${project.basedir}/../../driver/core/src/build/shrink.xml" inheritRefs="true">
                   <property name="jar" value="${project.build.directory}/${project.build.finalName}.jar"/>
                   <property name="libraries" value="${shaded.package}"/>
                   <property name="folder" value="${project.build.directory}/shrink"/>

@@ -7,6 +7,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>holdfast-testing</artifactId>
@@ -86,7 +87,7 @@
       <!-- Puts the server into the jar, so that tests need no Docker and nothing installed. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <!-- Only for the order of the build: the server has to be packaged before. -->
         <dependencies>
           <dependency>
@@ -110,11 +111,13 @@
             </goals>
             <configuration>
               <target>
-                <zip destfile="${project.build.outputDirectory}/io/holdfast/testing/server.zip"
-                     basedir="${project.basedir}/../server/target/quarkus-app"
-                     excludes="*.txt" compress="false" whenempty="fail"/>
+                <java sourcefile="${project.basedir}/src/build/PackServer.java" fork="true" failonerror="true">
+                  <jvmarg line="-XX:+UseSerialGC -XX:TieredStopAtLevel=1"/>
+                  <arg file="${project.basedir}/../../server/app/target/quarkus-app"/>
+                  <arg file="${project.build.outputDirectory}/io/holdfast/testing/server.zip"/>
+                </java>
                 <copy todir="${project.build.outputDirectory}/META-INF">
-                  <fileset dir="${project.basedir}/../server/target/licenses" includes="LICENSE,THIRD-PARTY.txt"/>
+                  <fileset dir="${project.basedir}/../../server/app/target/licenses" includes="LICENSE,THIRD-PARTY.txt"/>
                 </copy>
               </target>
             </configuration>

@@ -7,6 +7,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>holdfast-api</artifactId>
@@ -14,8 +15,8 @@
   <description>The gRPC messages and stubs of the etcd v3 API and of the Holdfast extensions</description>
 
   <properties>
-    <!-- The comments of generated classes are not ours to fix. -->
-    <doclint>none</doclint>
+    <!-- The Javadoc of generated classes takes megabytes, and only repeats the .proto files. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
 
   <dependencies>
@@ -69,4 +70,25 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>publish</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>no-javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -7,6 +7,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>holdfast-driver</artifactId>
@@ -32,6 +33,11 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-okhttp</artifactId>
+    </dependency>
+    <!-- Parses service instances. gRPC needs it at run time anyway. -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
     </dependency>
     <!-- Used where the application has them: values as JSON, metrics and traces. -->
     <dependency>
@@ -78,7 +84,7 @@
         <filtering>true</filtering>
       </resource>
       <resource>
-        <directory>${project.basedir}/..</directory>
+        <directory>${project.basedir}/../..</directory>
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>
@@ -206,12 +212,12 @@
       <!-- Three quarters of those libraries are never called: that jar becomes small. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <dependencies>
           <dependency>
             <groupId>com.guardsquare</groupId>
             <artifactId>proguard-base</artifactId>
-            <version>7.8.2</version>
+            <version>7.10.0</version>
           </dependency>
         </dependencies>
         <executions>

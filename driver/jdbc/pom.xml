@@ -7,6 +7,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>holdfast-jdbc</artifactId>
@@ -29,11 +30,12 @@
     </dependency>
     <!-- Parses, plans and runs the SQL, in memory, over tables that are the store's: twenty years of
          what tools expect of a database. Its classes are not all meant for others, so a new version is
-         a change here, which the tests judge. Both jars hold a relocated copy, so an application may
-         replace or exclude this dependency. It stays for the programs that get their own H2 through it. -->
+         a change here, which the tests judge. Both jars hold a relocated copy, so applications
+         do not get this dependency. -->
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
@@ -67,7 +69,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <directory>${project.basedir}/..</directory>
+        <directory>${project.basedir}/../..</directory>
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>
@@ -89,10 +91,14 @@
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
-        <!-- For both jars. -->
         <configuration>
           <createDependencyReducedPom>false</createDependencyReducedPom>
           <createSourcesJar>false</createSourcesJar>
+          <artifactSet>
+            <includes>
+              <include>com.h2database:h2</include>
+            </includes>
+          </artifactSet>
           <relocations>
             <relocation>
               <pattern>org.h2</pattern>
@@ -118,110 +124,11 @@
           </filters>
         </configuration>
         <executions>
-          <!-- One jar for database tools, which load a driver beside those of other databases, H2's among
-               them: everything inside has a name of its own. -->
           <execution>
             <phase>package</phase>
             <goals>
               <goal>shade</goal>
             </goals>
-            <configuration>
-              <skip>${holdfast.relocated.skip}</skip>
-              <shadedArtifactAttached>true</shadedArtifactAttached>
-              <shadedClassifierName>all</shadedClassifierName>
-              <artifactSet>
-                <excludes>
-                  <!-- Annotations only: nothing needs them at run time. -->
-                  <exclude>com.google.code.findbugs:*</exclude>
-                  <exclude>com.google.errorprone:*</exclude>
-                  <exclude>com.google.j2objc:*</exclude>
-                  <exclude>org.codehaus.mojo:*</exclude>
-                  <exclude>org.jspecify:*</exclude>
-                  <!-- Messages of other services. -->
-                  <exclude>com.google.api.grpc:*</exclude>
-                  <exclude>org.jetbrains:annotations</exclude>
-                </excludes>
-              </artifactSet>
-              <relocations combine.children="append">
-                <relocation>
-                  <pattern>io.grpc</pattern>
-                  <shadedPattern>io.holdfast.jdbc.shaded.grpc</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.perfmark</pattern>
-                  <shadedPattern>io.holdfast.jdbc.shaded.perfmark</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>com.google</pattern>
-                  <shadedPattern>io.holdfast.jdbc.shaded.google</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>android.annotation</pattern>
-                  <shadedPattern>io.holdfast.jdbc.shaded.android</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>okio</pattern>
-                  <shadedPattern>io.holdfast.jdbc.shaded.okio</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>kotlin</pattern>
-                  <shadedPattern>io.holdfast.jdbc.shaded.kotlin</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.holdfast.api</pattern>
-                  <shadedPattern>io.holdfast.jdbc.shaded.api</shadedPattern>
-                </relocation>
-              </relocations>
-              <filters combine.children="append">
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/proguard/**</exclude>
-                    <exclude>META-INF/native-image/**</exclude>
-                    <exclude>META-INF/*.kotlin_module</exclude>
-                    <exclude>META-INF/jandex.idx</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/versions/**</exclude>
-                    <exclude>module-info.class</exclude>
-                    <exclude>kotlin/**/*.kotlin_builtins</exclude>
-                    <exclude>**/*.proto</exclude>
-                  </excludes>
-                </filter>
-                <!-- This module's own list is the longer one. -->
-                <filter>
-                  <artifact>io.holdfast:holdfast-driver</artifact>
-                  <excludes>
-                    <exclude>META-INF/THIRD-PARTY.txt</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer
-                    implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <manifestEntries>
-                    <Automatic-Module-Name>io.holdfast.jdbc</Automatic-Module-Name>
-                  </manifestEntries>
-                </transformer>
-              </transformers>
-            </configuration>
-          </execution>
-          <!-- The main jar, with H2 alone. This comes second, because it replaces the input of the first. -->
-          <execution>
-            <id>with-h2</id>
-            <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <artifactSet>
-                <includes>
-                  <include>com.h2database:h2</include>
-                </includes>
-              </artifactSet>
-            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -234,8 +141,10 @@
               <goal>run</goal>
             </goals>
           </execution>
+          <!-- One jar for database tools, which load a driver beside those of other databases: this
+               module's jar and the driver's, in both of which every library is relocated. -->
           <execution>
-            <id>patch</id>
+            <id>all</id>
             <phase>package</phase>
             <goals>
               <goal>run</goal>
@@ -243,9 +152,14 @@
             <configuration>
               <skip>${holdfast.relocated.skip}</skip>
               <target>
-                <ant antfile="${project.basedir}/../driver/src/build/patch.xml" inheritRefs="true">
-                  <property name="jar" value="${project.build.directory}/${project.build.finalName}-all.jar"/>
-                </ant>
+                <property name="base" value="${project.build.directory}/${project.build.finalName}"/>
+                <delete file="${base}-all.jar"/>
+                <!-- This module's manifest and its longer list of licenses come first, and are kept. -->
+                <zip destfile="${base}-all.jar" duplicate="preserve">
+                  <zipfileset src="${base}.jar" excludes="META-INF/maven/**"/>
+                  <zipfileset src="${project.basedir}/../core/target/holdfast-driver-${project.version}-all.jar"/>
+                </zip>
+                <attachartifact file="${base}-all.jar" classifier="all" type="jar"/>
               </target>
             </configuration>
           </execution>

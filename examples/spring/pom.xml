@@ -73,7 +73,7 @@
         <dependency>
           <groupId>net.javacrumbs.shedlock</groupId>
           <artifactId>shedlock-spring</artifactId>
-          <version>7.9.0</version>
+          <version>7.12.0</version>
         </dependency>
       </dependencies>
       <build>
@@ -81,7 +81,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <goals>

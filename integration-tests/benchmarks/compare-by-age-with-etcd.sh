@@ -3,7 +3,7 @@
 # the same time, with mutual TLS and RBAC, and one warm client gives them load in alternating windows. Prints Markdown tables,
 # and takes about 27 minutes.
 #
-#   benchmarks/compare-by-age-with-etcd.sh [--age MINUTES] [--load-minutes MINUTES]
+#   integration-tests/benchmarks/compare-by-age-with-etcd.sh [--age MINUTES] [--load-minutes MINUTES]
 #
 #   --age MINUTES           the age of the older members (default 15)
 #   --load-minutes MINUTES  how long new members and etcd take turns under 64 writers (default 6)

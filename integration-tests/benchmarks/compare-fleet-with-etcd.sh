@@ -2,7 +2,7 @@
 # Measures a fleet on three members of Holdfast and of etcd, one store after the other, with TLS and users. Each application has
 # ten instances, and each instance its own connection, four layers and a report. Prints a Markdown table for each run.
 #
-#   benchmarks/compare-fleet-with-etcd.sh [--instances N] [--runs N] [--only REGEX] [--keep DIR] [--before DIR]
+#   integration-tests/benchmarks/compare-fleet-with-etcd.sh [--instances N] [--runs N] [--only REGEX] [--keep DIR] [--before DIR]
 #
 #   --instances N   1,000 to 10,000 (default 10000), or several sizes separated by commas
 #   --only REGEX    of the titles "password start, STORE", "frozen member, STORE", "fleet, STORE", "restarts, holdfast" and
@@ -37,7 +37,7 @@ done
 require "$etcd" etcdctl
 ulimit -Sn "$(ulimit -Hn)"
 [ "$(ulimit -n)" -ge 16000 ] || { echo "the limit of open files is $(ulimit -n): raise it to 16000" >&2; exit 1; }
-[ "${HOLDFAST_BUILD:-}" = never ] || (cd "$root" && ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl benchmarks -am >&2)
+[ "${HOLDFAST_BUILD:-}" = never ] || (cd "$root" && ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl integration-tests/benchmarks -am >&2)
 describe_machine
 
 mkdir -p "$keep"
@@ -71,7 +71,7 @@ await_member() {
 start_store() {
   local i build=$root without_states=false
   [ "$1" != before ] || build=$before
-  [ -f "$build/api/src/main/proto/holdfastpb/instances.proto" ] || without_states=true
+  [ -f "$build/driver/api/src/main/proto/holdfastpb/instances.proto" ] || without_states=true
   overloaded=''
   [ ! -d "$keep/$1" ] || cp -R "$keep/$1"/* "$work"
   for i in 0 1 2; do start_one "$1" "$i" "${@:2}"; done
@@ -81,7 +81,7 @@ start_store() {
       -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
       -Dio.grpc.ManagedChannel.enableAllocationTracking=false -Dio.netty.leakDetection.level=disabled \
       -XX:-StackTraceInThrowable -Dfleet.withoutStates="$without_states" -Djava.util.logging.config.file=/dev/null \
-      -cp "$root/benchmarks/target/classes:$build/benchmarks/target/lib/*" \
+      -cp "$root/integration-tests/benchmarks/target/classes:$build/integration-tests/benchmarks/target/lib/*" \
       io.holdfast.benchmarks.fleet.FleetComparison "$endpoints" "$certificates"
   }
   client_pid=$!

@@ -2,7 +2,7 @@
 # Shared by the compare-*.sh scripts: starts and stops members of Holdfast and etcd on loopback. Their data is in $work, a
 # temporary directory on the disk of $TMPDIR (never use a tmpfs), which is removed at the end.
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 etcd=${ETCD:-etcd}
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-compare.XXXXXX")
 running=() scheme=http client_pid=''

@@ -5,7 +5,7 @@
 # a linearizable read of a key (its value must be there), asked again every few milliseconds. Prints
 # a Markdown table with medians.
 #
-#   benchmarks/compare-restart-with-etcd.sh [--keys N] [--val-size BYTES] [--rounds N]
+#   integration-tests/benchmarks/compare-restart-with-etcd.sh [--keys N] [--val-size BYTES] [--rounds N]
 #                                                  [--overwrites N] [--clients N]
 #
 # Needs an etcd on PATH (or in ETCD). Everything runs on loopback; data lies in a temporary folder

@@ -3,7 +3,7 @@
 # memory: a small snapshot, and a large one. An etcd is filled for it with the load generator. Prints
 # a Markdown table with medians.
 #
-#   benchmarks/compare-restore-with-etcd.sh [--keys N] [--val-size BYTES] [--rounds N]
+#   integration-tests/benchmarks/compare-restore-with-etcd.sh [--keys N] [--val-size BYTES] [--rounds N]
 #
 # Needs etcd and etcdctl on PATH (or in ETCD, ETCDCTL), and etcdutl (or in ETCDUTL) where etcdctl is of
 # 3.6 or later. Everything runs on loopback; data lies in a temporary folder on the disk of $TMPDIR

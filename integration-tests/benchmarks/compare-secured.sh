@@ -7,7 +7,7 @@
 #   secured change, STORE         secured start, STORE             secured light load from Python, STORE
 
 certificates=$work/certificates
-venv=$root/benchmarks/target/venv
+venv=$root/integration-tests/benchmarks/target/venv
 member_tls=(--cert-file "$certificates/member.pem" --key-file "$certificates/member.key"
   --trusted-ca-file "$certificates/ca.pem" --client-cert-auth
   --peer-cert-file "$certificates/member.pem" --peer-key-file "$certificates/member.key"
@@ -157,9 +157,9 @@ secured_light_load() {
 install_python_client() {
   require python3
   [ -x "$venv/bin/pip" ] || python3 -m venv "$venv"
-  "$venv/bin/pip" install --quiet --disable-pip-version-check -r "$root/benchmarks/python/requirements.txt" >&2
+  "$venv/bin/pip" install --quiet --disable-pip-version-check -r "$root/integration-tests/benchmarks/python/requirements.txt" >&2
   mkdir "$work/stubs"
-  "$venv/bin/python" -m grpc_tools.protoc -I "$root/api/src/main/proto" --python_out="$work/stubs" --grpc_python_out="$work/stubs" \
+  "$venv/bin/python" -m grpc_tools.protoc -I "$root/driver/api/src/main/proto" --python_out="$work/stubs" --grpc_python_out="$work/stubs" \
     etcdserverpb/kv.proto etcdserverpb/header.proto mvccpb/kv.proto
 }
 
@@ -172,7 +172,7 @@ secured_python_load() {
     start_secured "$store" 3 24500
     administer role grant-permission writer readwrite config/shop/ --prefix
     sleep_until $((first_write + 20000))
-    PYTHONPATH=$work/stubs "$venv/bin/python" "$root/benchmarks/python/light_load.py" --endpoints "$endpoints" --seconds "$light_seconds" \
+    PYTHONPATH=$work/stubs "$venv/bin/python" "$root/integration-tests/benchmarks/python/light_load.py" --endpoints "$endpoints" --seconds "$light_seconds" \
       --cacert "$certificates/ca.pem" --cert "$certificates/writer.pem" --key "$certificates/writer.key" >"$work/rows.json"
     record_latencies "$store" "light load from Python"
     discard_members
@@ -237,7 +237,7 @@ secured_saturation() {
 
 # From a put to the changed field in the last of 100 instances. They run this build's library, whatever the store.
 secured_change() {
-  local store url built=$root/benchmarks/target
+  local store url built=$root/integration-tests/benchmarks/target
   printf 'handlers=java.util.logging.ConsoleHandler\n.level=WARNING\n' >"$work/logging.properties"
   for store in "${stores[@]}"; do
     start_secured "$store" 3 24500
@@ -292,8 +292,8 @@ secured_row() {
 build_instances() {
   select_stores change || return 0
   [ "${HOLDFAST_BUILD:-}" = never ] ||
-    (cd "$root" && ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl benchmarks -am >&2)
-  [ -f "$root/benchmarks/target/classes/io/holdfast/benchmarks/FleetMeasurement.class" ] || {
+    (cd "$root" && ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl integration-tests/benchmarks -am >&2)
+  [ -f "$root/integration-tests/benchmarks/target/classes/io/holdfast/benchmarks/FleetMeasurement.class" ] || {
     echo "the benchmarks module is not built: unset HOLDFAST_BUILD, or build with -Pbenchmarks" >&2
     exit 1
   }

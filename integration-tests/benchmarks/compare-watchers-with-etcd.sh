@@ -2,7 +2,7 @@
 # Measures many watchers on one member beside etcd: what a watch costs in memory, and how fast events
 # reach their watchers while so many others are open. Prints two Markdown tables.
 #
-#   benchmarks/compare-watchers-with-etcd.sh [--watchers N] [--streams N] [--puts N]
+#   integration-tests/benchmarks/compare-watchers-with-etcd.sh [--watchers N] [--streams N] [--puts N]
 #       [--windows N] [--seconds N] [--warm-up N]
 #
 # First, every watcher has a key of its own. The same puts go to a fresh member without watchers and

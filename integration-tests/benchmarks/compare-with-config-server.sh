@@ -2,19 +2,19 @@
 # Compares the Config Server protocol of a cluster from "holdfast init" with Spring Cloud Config Server, for an application with 100
 # properties in four files. Both use TLS. Only Holdfast checks a password, and Config Server reads local files, which is faster than Git.
 #
-#   benchmarks/compare-with-config-server.sh [SECONDS [WARM_UP_SECONDS]]
+#   integration-tests/benchmarks/compare-with-config-server.sh [SECONDS [WARM_UP_SECONDS]]
 #
 # Prints the rate and the latency with 1 and 32 connections, each for SECONDS (default: 10) after a warm-up (default: 60). Fails unless
 # Holdfast is ahead in every figure. Needs wrk. HOLDFAST_BUILD=never uses what is built. PORT is the first port (default: 25970).
 set -euo pipefail
 
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
-seconds=${1:-10} warm_up=${2:-60} port=${PORT:-25970} module=benchmarks/spring
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+seconds=${1:-10} warm_up=${2:-60} port=${PORT:-25970} module=integration-tests/benchmarks/spring
 command -v wrk >/dev/null || { echo "wrk is not installed" >&2; exit 1; }
-[ "${HOLDFAST_BUILD:-}" = never ] || ./mvnw -B -ntp -q package -DskipTests -pl server -am
+[ "${HOLDFAST_BUILD:-}" = never ] || ./mvnw -B -ntp -q package -DskipTests -pl server/app -am
 export HOLDFAST_BUILD=never
-# shellcheck source=benchmarks/measure-lib.sh
-source benchmarks/measure-lib.sh
+# shellcheck source=integration-tests/benchmarks/measure-lib.sh
+source integration-tests/benchmarks/measure-lib.sh
 # Without JAVA_HOME, the members would take the newest Java, and Config Server the one on the PATH.
 export JAVA_HOME=${JAVA_HOME:-$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java.home = //p')}
 bin=$JAVA_HOME/bin/

@@ -3,7 +3,7 @@
 # warm client, with processor time per operation of every server process. Prints Markdown tables.
 # The rows with mutual TLS and authentication come first; compare-secured.sh has their titles.
 #
-#   benchmarks/compare-with-etcd.sh [--windows N] [--seconds S] [--warm-up S] [--break-in S] [--age MINUTES]
+#   integration-tests/benchmarks/compare-with-etcd.sh [--windows N] [--seconds S] [--warm-up S] [--break-in S] [--age MINUTES]
 #                                          [--light-seconds S] [--idle S] [--work PERCENT] [--rounds N] [--starts N]
 #                                          [--only REGEX] [--before DIR]
 #
@@ -24,7 +24,7 @@
 #
 # HOLDFAST_OPTS applies to the members of both builds, and not to the load generator.
 #
-# The Python row needs python3, and installs grpcio under benchmarks/target.
+# The Python row needs python3, and installs grpcio under integration-tests/benchmarks/target.
 # Needs etcdctl, and an etcd on PATH (or in ETCD). Everything runs on loopback; data lies in a temporary folder
 # on the disk of $TMPDIR (never a tmpfs), and is removed at the end. The quota is above what a long
 # run writes: nothing is compacted meanwhile.

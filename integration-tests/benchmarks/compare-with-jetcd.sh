@@ -2,7 +2,7 @@
 # Measures Holdfast's driver beside jetcd: the same requests to one store, in alternating windows, each
 # client in a JVM of its own, with what its process takes of the processor. Prints Markdown tables.
 #
-#   benchmarks/compare-with-jetcd.sh [--windows N] [--seconds S] [--warm-up S] [--only REGEX] [--store COMMAND]
+#   integration-tests/benchmarks/compare-with-jetcd.sh [--windows N] [--seconds S] [--warm-up S] [--only REGEX] [--store COMMAND]
 #
 #   --warm-up S      seconds for each client and kind of request, before the first window
 #   --only REGEX     only the rows whose title matches, for example "get|put, 64"
@@ -27,11 +27,11 @@ while [ $# -gt 0 ]; do
   shift 2
 done
 cd "$root"
-./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl benchmarks -am
-./mvnw -B -ntp -q -f benchmarks/jetcd/pom.xml dependency:copy-dependencies
-classes=benchmarks/target/classes
-jetcd=benchmarks/target/jetcd
-driver=$(ls driver/target/holdfast-driver-*-all.jar)
+./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl integration-tests/benchmarks -am
+./mvnw -B -ntp -q -f integration-tests/benchmarks/jetcd/pom.xml dependency:copy-dependencies
+classes=integration-tests/benchmarks/target/classes
+jetcd=integration-tests/benchmarks/target/jetcd
+driver=$(ls driver/core/target/holdfast-driver-*-all.jar)
 
 [ "$store" != holdfast ] || ./holdfast prepare
 client=27921

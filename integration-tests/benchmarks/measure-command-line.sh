@@ -2,14 +2,15 @@
 # How long the packaged command line takes to answer, beside etcdctl: medians in milliseconds, by the clock and of the
 # processors. Fails if one of Holdfast's takes 150 or more by the clock (300 before Java 25), so give it a quiet machine.
 #
-#   benchmarks/measure-command-line.sh [RUNS]      21 of each unless told; JAVA_HOME chooses the Java
+#   integration-tests/benchmarks/measure-command-line.sh [RUNS]      21 of each unless told; JAVA_HOME chooses the Java
 #
-# Needs etcdctl, curl and python3. The archive is unpacked in a temporary folder, and its member listens on loopback.
+# A second table, without a limit, is for a member from "holdfast init", which uses PORT (default: 25970) and the next two ports.
+# Needs etcdctl, curl and python3. The archive is unpacked in a temporary folder, and its members listen on loopback.
 set -euo pipefail
 
-sources=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+sources=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 runs=${1:-21} limit_millis=300 too_slow=0
-archive=$("$sources/packaging/build" archive)
+archive=$("$sources/src/main/packaging/build" archive)
 # As people run it.
 export HOLDFAST_OPTS='' JAVA_OPTS='' LC_ALL=C.UTF-8
 unset HOLDFAST_ARCHIVE
@@ -52,5 +53,23 @@ for line in 'get greeting' 'put greeting hello' 'del absent' 'get greeting -w js
   ours="$clock | $processors"
   measure etcdctl "${arguments[@]}"
   echo "| \`$line\` | $ours | $clock | $processors |"
+done
+
+hold init "secured=localhost:${PORT:-25970}" >/dev/null
+"$root/holdfast" server --config-file cluster/secured/holdfast.yaml >secured.log 2>&1 &
+echo $! >>"$work/pids"
+disown
+unset ETCDCTL_ENDPOINTS
+# shellcheck source=/dev/null
+. cluster/admin/env.sh
+seq -f 'setting%.0f=value' 30 >shop.properties
+await 60 hold put greeting hello
+hold import config/shop shop.properties --profile= >/dev/null 2>&1
+sleep 8
+printf '\n| command, with TLS and a password | holdfast | its processors |\n|---|---|---|\n'
+for line in 'get greeting' 'config show shop'; do
+  read -ra arguments <<<"$line"
+  measure "$root/holdfast" "${arguments[@]}"
+  echo "| \`$line\` | $clock | $processors |"
 done
 [ "$too_slow" -eq 0 ] || { echo "$too_slow commands take $limit_millis ms or more" >&2; exit 1; }

@@ -2,7 +2,7 @@
 # The time from the first "holdfast server" of a new build to its first put, beside a start with HOLDFAST_ARCHIVE=never.
 # Fails if it takes more than 1.5 times as long, so give it a quiet machine.
 #
-#   benchmarks/measure-first-start.sh [RUNS]      3 by default; JAVA_HOME chooses the Java
+#   integration-tests/benchmarks/measure-first-start.sh [RUNS]      3 by default; JAVA_HOME chooses the Java
 #
 # Needs curl. Each start has a copy of the build without a class cache. PORT is the client port (default: 21940).
 set -euo pipefail
@@ -19,8 +19,8 @@ first_put() {
   local began
   rm -rf copy
   mkdir -p copy/prepared
-  cp -R "$root/holdfast" "$root/server/src/main/launcher" copy
-  cp -R "$root/server/target/quarkus-app" copy/app
+  cp -R "$root/holdfast" "$root/server/app/src/main/launcher" copy
+  cp -R "$root/server/app/target/quarkus-app" copy/app
   sync
   began=$(now_millis)
   HOLDFAST_ARCHIVE=$1 start_member 'copy/holdfast server' 1 "$port" 0

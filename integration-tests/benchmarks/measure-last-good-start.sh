@@ -2,22 +2,22 @@
 # Compares a good start of a Spring Boot web application with 100 stored properties, without and with on-failed-start=last-good.
 # With the setting, it measures both values that have started before ("known") and values that have just changed ("untried").
 #
-#   benchmarks/measure-last-good-start.sh [STARTS]
+#   integration-tests/benchmarks/measure-last-good-start.sh [STARTS]
 #
 # Prints the medians of STARTS alternating starts (default: 7), and fails if the setting adds more than 5%.
 # HOLDFAST_BUILD=never uses what is built. PORT is the member's port (default: 25980).
 set -euo pipefail
 
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
-starts=${1:-7} module=benchmarks/spring
-[ "${HOLDFAST_BUILD:-}" = never ] || ./mvnw -B -ntp -q package -DskipTests -pl spring-boot-starter,server -am
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+starts=${1:-7} module=integration-tests/benchmarks/spring
+[ "${HOLDFAST_BUILD:-}" = never ] || ./mvnw -B -ntp -q package -DskipTests -pl config-source/spring,server/app -am
 export HOLDFAST_BUILD=never
-# shellcheck source=benchmarks/measure-lib.sh
-source benchmarks/measure-lib.sh
+# shellcheck source=integration-tests/benchmarks/measure-lib.sh
+source integration-tests/benchmarks/measure-lib.sh
 bin=${JAVA_HOME:+$JAVA_HOME/bin/}
 
 ./mvnw -B -ntp -q -f "$module" -P plain dependency:build-classpath "-Dmdep.outputFile=$work/path"
-path="$(<"$work/path"):$(compgen -G 'spring-boot-starter/target/holdfast-*.jar' | grep -vE 'sources|javadoc')"
+path="$(<"$work/path"):$(compgen -G 'config-source/spring/target/holdfast-*.jar' | grep -vE 'sources|javadoc')"
 "${bin}javac" -nowarn -proc:none -cp "$path" -d "$work/classes" "$module"/src/main/java/io/holdfast/benchmarks/spring/*.java
 
 mkdir "$work/files"

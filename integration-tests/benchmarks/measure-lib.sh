@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Shared by the scripts that source it in the repository's root: builds the benchmarks,
 # and removes the members and the directory $work on exit.
-[ "${HOLDFAST_BUILD:-}" = never ] || ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl benchmarks -am
+[ "${HOLDFAST_BUILD:-}" = never ] || ./mvnw -B -ntp -q package -DskipTests -Pbenchmarks -pl integration-tests/benchmarks -am
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-measure.XXXXXX")
 members=() endpoints=""
 cleanup() {
@@ -27,8 +27,13 @@ start_members() { # start_members COUNT FIRST_PORT http|https
     members+=($!)
     endpoints+="${endpoints:+,}127.0.0.1:$((port + i))"
   done
+  await_members --endpoints "$endpoints" "${trust[@]}"
+}
+
+# Waits until the members are healthy. If they do not start, prints the end of $work/0.log and exits.
+await_members() { # await_members CLIENT_OPTION...
   local end=$((SECONDS + 180))
-  until ./holdfast endpoint health --endpoints "$endpoints" "${trust[@]}" >/dev/null 2>&1; do
+  until ./holdfast endpoint health "$@" >/dev/null 2>&1; do
     if [ "$SECONDS" -ge "$end" ] || ! kill -0 "${members[0]}" 2>/dev/null; then
       tail -20 "$work/0.log" >&2
       exit 1
@@ -39,8 +44,8 @@ start_members() { # start_members COUNT FIRST_PORT http|https
 
 measure() { # measure CLASS ARGUMENT...
   # With the CDI classes, an instance would wait for its container before it takes part.
-  local path=benchmarks/target/classes jar
-  for jar in benchmarks/target/lib/*.jar; do
+  local path=integration-tests/benchmarks/target/classes jar
+  for jar in integration-tests/benchmarks/target/lib/*.jar; do
     case $jar in */jakarta.enterprise.* | */weld-*) ;; *) path+=":$jar" ;; esac
   done
   printf 'handlers=java.util.logging.ConsoleHandler\n.level=WARNING\n' >"$work/logging.properties"

@@ -2,12 +2,12 @@
 # Measures what many applications with one Quarkus schema cost a member that has the heap of a 1 GiB container: stored bytes,
 # live heap, the time of a checked put, and the rate of unrelated puts beside a member without schemas.
 #
-#   benchmarks/measure-many-schemas.sh SCHEMA-FILE [APPLICATIONS]
+#   integration-tests/benchmarks/measure-many-schemas.sh SCHEMA-FILE [APPLICATIONS]
 #
 # The file is what "holdfast schema get" prints. Needs curl and jcmd.
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 schema=$(<"$1") count=${2:-1000}
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-many-schemas.XXXXXX")
 members=()

@@ -1,18 +1,18 @@
 #!/usr/bin/env bash
 # Measures holdfast plan as a whole process, for applications of 500 properties, against one member with default settings.
 #
-#   benchmarks/measure-plan.sh [RUNS [APPLICATIONS...]]
+#   integration-tests/benchmarks/measure-plan.sh [RUNS [APPLICATIONS...]]
 #
 # Each case is the median of RUNS (default: 3), for each number of APPLICATIONS (default: 200 2000). Fails if a case takes 5 s or
 # more for up to 200 applications, or if the time grows more than 1.2 times as fast as their number.
 # HOLDFAST_BUILD=never uses what is built. PORT is the member's client port (default: 25990).
 set -euo pipefail
 
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 runs=${1:-3} sizes=("${@:2}")
 [ ${#sizes[@]} -gt 0 ] || sizes=(200 2000)
-# shellcheck source=benchmarks/measure-lib.sh
-source benchmarks/measure-lib.sh
+# shellcheck source=integration-tests/benchmarks/measure-lib.sh
+source integration-tests/benchmarks/measure-lib.sh
 start_members 1 "${PORT:-25990}" http
 
 # Each application has 450 properties in YAML and 50 for prod. With DRIFT=1, five of them have another value.

@@ -2,13 +2,13 @@
 # Measures what schemas cost: puts on three members that have schemas and on three that have none, in alternating
 # windows of one client. The keys are those of an application with 500 properties, those under a JSON Schema, and others.
 #
-#   benchmarks/measure-schemas.sh [WINDOWS [SECONDS OF WARM-UP [REGEX]]]
+#   integration-tests/benchmarks/measure-schemas.sh [WINDOWS [SECONDS OF WARM-UP [REGEX]]]
 #
 # Measures only the rows whose title matches REGEX. Fails if a rate with schemas is below 85% of that without, or below 30% for
 # properties with an expression, whose check reads the store.
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 windows=${1:-7} warm_up=${2:-25} only=${3:-.}
 export HOLDFAST_DIAL_TIMEOUT=30s HOLDFAST_COMMAND_TIMEOUT=30s
 work=$(mktemp -d "${TMPDIR:-/var/tmp}/holdfast-schemas.XXXXXX")

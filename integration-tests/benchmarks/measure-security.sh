@@ -2,12 +2,12 @@
 # Measures what it costs to guard a store: puts on three members with mutual TLS between all, users and roles, and on
 # three that serve anybody, in alternating windows of one warm client. Then what a tenant in a tight loop costs its neighbour.
 #
-#   benchmarks/measure-security.sh [WINDOWS [SECONDS OF WARM-UP]]
+#   integration-tests/benchmarks/measure-security.sh [WINDOWS [SECONDS OF WARM-UP]]
 #
 # Fails if the guarded store keeps less than 80 % of the rate, or the neighbour's p99 grows by more than half.
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 windows=${1:-5} warm_up=${2:-180}
 export HOLDFAST_DIAL_TIMEOUT=30s HOLDFAST_COMMAND_TIMEOUT=30s
 # The JVM's own thresholds in place of the launcher's: with those the members of both stores would still be compiling while

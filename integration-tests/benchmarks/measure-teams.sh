@@ -2,7 +2,7 @@
 # Measures what 1,000 other applications of 100 keys, and a team that sends heavy requests, cost one application.
 # Authentication and TLS are enabled.
 #
-#   benchmarks/measure-teams.sh [RELEASE [MEMBERS]]
+#   integration-tests/benchmarks/measure-teams.sh [RELEASE [MEMBERS]]
 #
 # RELEASE has the library to compare with: a commit (default: 43e436c5), which is built once, or the directory of a built checkout.
 # Fails if an instance receives more than twice the bytes that it does alone, if a change takes more than 1.2 times as long as with
@@ -10,7 +10,7 @@
 # HOLDFAST_BUILD=never uses what is built. SERVER=path/to/holdfast runs other members.
 set -euo pipefail
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 release=${1:-43e436c5} size=${2:-3}
 if [ -d "$release" ]; then
   release=$(cd "$release" && pwd)
@@ -27,8 +27,8 @@ for jar in "$release"/config-source/target/holdfast-*.jar; do
 done
 
 cd "$root"
-# shellcheck source=benchmarks/measure-lib.sh
-source benchmarks/measure-lib.sh
+# shellcheck source=integration-tests/benchmarks/measure-lib.sh
+source integration-tests/benchmarks/measure-lib.sh
 start_members "$size" 25970 https
 measure TeamMeasurement "$endpoints" "$work/certs/ca.pem" "$library"
 for pid in "${members[@]}"; do

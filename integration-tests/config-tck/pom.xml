@@ -17,7 +17,7 @@
     <config-tck.version>3.1</config-tck.version>
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian-weld.version>4.0.1.Final</arquillian-weld.version>
-    <testng.version>7.11.0</testng.version>
+    <testng.version>7.13.0</testng.version>
   </properties>
 
   <dependencyManagement>

@@ -71,7 +71,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <holdfast.driver.packed>${maven.multiModuleProjectDirectory}/driver/target/holdfast-driver-${project.version}-all.jar</holdfast.driver.packed>
+            <holdfast.driver.packed>${maven.multiModuleProjectDirectory}/driver/core/target/holdfast-driver-${project.version}-all.jar</holdfast.driver.packed>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -269,8 +269,8 @@ launcher_finds_the_command() {
   echo 'JAVA_VERSION="17.0.1"' >java/release
   printf '#!/bin/sh\ncase $3 in *CommandLineRunner) exec java "$@" ;; esac\necho "$@"\n' >java/bin/java
   chmod +x java/bin/java
-  cp -r "$root/holdfast" "$root/server/src/main/launcher" package
-  ln -s "$root/server/target/quarkus-app" package/app
+  cp -r "$root/holdfast" "$root/server/app/src/main/launcher" package
+  ln -s "$root/server/app/target/quarkus-app" package/app
   started() { JAVA_HOME=$PWD/java HOLDFAST_ARCHIVE=never HOLDFAST_OPTS='' JAVA_OPTS='' package/holdfast "$@" 2>&1 || true; }
   touch -r package/app/quarkus-run.jar package/prepared/client.jar
   for name in get help snapshot bench; do
@@ -296,8 +296,8 @@ launcher_finds_the_command() {
   sized() { JAVA_HOME=$PWD/java HOLDFAST_ARCHIVE=never HOLDFAST_OPTS=$1 JAVA_OPTS='' package/holdfast server; }
   expect 'MaxNewSize=42m .*Xmx128m' "$(sized -Xmx128m)"
   expect 'Xms40m .*Xmn32m' "$(sized -Xmn32m)"
-  expect 'the demo needs the source tree' "$(started demo)"
-  expect 'the demo needs the source tree' "$(started -w json demo)"
+  expect 'holdfast.home=[^ ]*package .*Main demo$' "$(started demo)"
+  expect 'holdfast.home=[^ ]*package .*Main -w json demo$' "$(started -w json demo)"
   # A trial run that had the member's variables would open its files, and join its cluster.
   printf '#!/bin/sh\necho "trial ${ETCD_WAL_DIR:-}${NOTIFY_SOCKET:-}."\n' >java/bin/java
   for name in prepare server; do
@@ -405,7 +405,9 @@ etcd_gets_large_revisions_in_parts() {
   H=$other
   await 60 eval '[ "$(ctl get --prefix config/ --keys-only | grep -c .)" = 202 ]'
   expect 'revision 2 is written in several parts' "$(cat mirror.log)"
-  ends 0 hold copy config/shop config/bank --endpoints "$other"
+  ends 0 hold copy config/shop config/bank --dry-run --endpoints "$other"
+  expect 'config/bank/password holds a secret and is left out' "$said"
+  ends 0 hold copy config/shop config/bank --with-secrets --endpoints "$other"
   expect '202 keys change in 4 transactions' "$said"
   expect '^\+ \*\*\*$' "$said"
 }

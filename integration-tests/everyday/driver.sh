@@ -39,10 +39,10 @@ row 'a host name may have an underscore, and an unknown one is named' host_names
 
 unit_row 'a learner among the addresses never fails a request' integration-tests/driver RealChangingClusterTest#aLearnerAmongTheAddressesIsPassedOver
 unit_row 'writes go on while the leadership moves' integration-tests/driver RealChangingClusterTest#writesGoOnWhileTheLeadershipMoves
-unit_row 'what was refused or never logged is sent again, also a write' driver FailureTableTest#writesThatWereNeverLoggedAreSentAgain
-unit_row 'the page on failures tells what the driver does' driver FailureTableTest#thePageShowsTheTable
+unit_row 'what was refused or never logged is sent again, also a write' driver/core FailureTableTest#writesThatWereNeverLoggedAreSentAgain
+unit_row 'the page on failures tells what the driver does' driver/core FailureTableTest#thePageShowsTheTable
 unit_row 'a put that is too large is refused with a known outcome' integration-tests/driver RealFailureTest#aWriteThatIsTooLargeIsKnownNotToBeExecuted
 unit_row 'a transaction that reads more than the server compares names the limit' integration-tests/driver RealFailureTest#aTransactionThatReadsTooMuchNamesTheLimit
 unit_row 'a name and password do no harm while users are switched off' integration-tests/driver RealAuthTest#signsInOnlyOnceUsersAreSwitchedOn
 unit_row 'a renewed certificate, key or authority is used by new connections' integration-tests/driver RealTlsTest#newConnectionsUseRenewedFiles
-unit_row 'certificates count in whatever encoding they were saved' driver PemFileTest#everyCertificateCounts
+unit_row 'certificates count in whatever encoding they were saved' driver/core PemFileTest#everyCertificateCounts

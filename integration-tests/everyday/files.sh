@@ -28,6 +28,15 @@ folders_as_files() {
   hold put config/vault/word hunter2 >/dev/null
   hold put config/vault,prod/password "\${word}" >/dev/null
   expect '^\+ \*\*\*$' "$(hold history config/vault/word)"
+  [[ $(hold history config/vault/word -w json) != *hunter2* ]]
+  # The editor gets a secret only on request, and a file without it does not delete it.
+  hold put config/vault/size 1 >/dev/null
+  EDITOR='sed -i -e s/1/2/ -e s/hunter2/seen/' hold edit config/vault
+  expect '^2 hunter2$' "$(hold get --prefix config/vault/ --print-value-only | xargs)"
+  EDITOR='sed -i s/hunter2/seen/' hold edit config/vault --reveal
+  expect '^seen$' "$(hold get config/vault/word --print-value-only)"
+  EDITOR='sed -i "\$a word: new"' hold edit config/vault
+  expect '^new$' "$(hold get config/vault/word --print-value-only)"
   hold del --prefix config/vault >/dev/null
   expect 'deleted$' "$(hold history config/shop/db/host)"
   hold rollback config/shop/ "$before" --dry-run
@@ -79,9 +88,9 @@ application_files() {
   hold import env settings --format env
   expect '^two words$' "$(hold get env/b --print-value-only)"
 
-  ends 0 hold rollback config/shop 2
+  ends 1 hold rollback config/shop 2
   expect 'a folder of that name; to roll it back, add the slash: config/shop/' "$said"
-  ends 0 hold export nosuch
+  ends 1 hold export nosuch
   expect 'there are no keys under nosuch/' "$said"
 }
 row 'the files of applications are imported and exported' application_files
@@ -269,9 +278,16 @@ rollouts_with_other_features() {
   expect '^\+ \*\*\*$' "$said"
   expect '^config/shop/pool/size$' "$said"
   expect 'first: draft, needs approval' "$said"
-  ends 5 hold draft approve first --user ann:geheim
+  ends 2 hold draft approve first
+  local reviewed
+  reviewed=$(sed -n 's/.*run holdfast draft approve //p' <<<"$said")
+  ends 5 hold draft approve "$reviewed" --user ann:geheim
   expect 'the author cannot approve their own draft' "$said"
-  hold draft approve first
+  # On a terminal, it shows the draft and asks.
+  answer() { echo "$1" | script -qec "'$root/holdfast' draft approve first" /dev/null; }
+  ends 1 answer n
+  expect 'first: draft, needs approval' "$(hold draft diff first)"
+  expect 'first: draft, approved by root' "$(answer y)"
   ends 1 grep -rl canary --exclude='*.properties' .
 
   instance_reports
@@ -318,7 +334,7 @@ whole_store_is_mirrored() {
   expect 'only through an approved draft' "$(hold import config/shop,prod mail.properties --dry-run 2>&1)"
   instance_reports
   hold draft create first --application shop --set mail.host=a --user ann:geheim
-  hold draft approve first
+  hold draft approve first --id "$(hold draft diff first -w json | jq -r .draft_id)"
   hold rollout start first --stages 1 --report-timeout 1h
 
   etcdctl --endpoints "${H#http://}" --user root:rootpw make-mirror "${copies[0]}" >etcdctl.log 2>&1 &

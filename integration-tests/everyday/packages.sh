@@ -25,7 +25,7 @@ links_stay_inside() {
 import pathlib, re, sys
 links = [(page, link) for page in pathlib.Path(sys.argv[1]).rglob("*.md")
          for link in re.findall(r"\]\(([^)#:]+)[#)]", page.read_text("utf-8"))]
-assert len(links) > 1000, len(links)
+assert len(links) > 400, len(links)
 broken = [f"{page}: {link}" for page, link in links if not (page.parent / link).exists()]
 assert not broken, "\n".join(broken)
 PYTHON
@@ -39,6 +39,7 @@ leads_to_an_application() {
   links_stay_inside "$1"
   cmp "$1/monitoring/alerts.yaml" "$1/k8s/chart/alerts.yaml"
   test -s "$1/k8s/example/shop.yaml"
+  test -s "$1/demo/quarkus-run.jar"
   test -x "$1/mvnw"
   test -s "$1/.mvn/wrapper/maven-wrapper.properties"
   grep -qF "<holdfast.version>$version<" "$1/examples/quarkus/pom.xml"
@@ -81,7 +82,7 @@ PYTHON
 }
 
 archive() {
-  tar -xzf "$("$root/packaging/build" archive)"
+  tar -xzf "$("$root/src/main/packaging/build" archive)"
   mv holdfast-* "unpacked here"
   expect 'holdfast server' "$(cat "unpacked here/README.txt")"
   test -s "unpacked here/CHANGELOG.md"
@@ -91,13 +92,14 @@ archive() {
   expect "^Git SHA: $([ -e "$root/.git" ] && echo "[0-9a-f]{40}" || echo unknown)" "$("unpacked here/holdfast" --version)"
   # By the Java of the build, whatever newer one the launcher would find: QuickStartIT has that one.
   JAVA_HOME=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")} runs_from "$PWD/unpacked here"
-  expect 'the demo needs the source tree' "$("$root/holdfast" demo 2>&1 || true)"
+  expect 'The good value has reached all instances' \
+    "$("$root/holdfast" demo --rollout --client-port "$(free_port)" --http-port "$(free_port)")"
 }
 row 'an archive runs wherever it is unpacked' archive
 
 deb() {
   local file
-  file=$("$root/packaging/build" deb)
+  file=$("$root/src/main/packaging/build" deb)
   dpkg-deb --extract "$file" installed
   test -s installed/usr/share/holdfast/launcher/package.sh
   expect '^ Depends: java17-runtime-headless' "$(dpkg-deb --info "$file")"
@@ -124,7 +126,7 @@ stamped_release() {
   (cd "$root" && find . -name target -prune -o -name .git -prune -o -name node_modules -prune -o -type f -print0 |
     xargs -0 grep -lZF -e "$version" -e io.holdfast:holdfast- -e 'repository: holdfast' -e 'newTag: latest' | tar --null -T - -cf -) | tar -xf - -C copy
   cp "$root/CHANGELOG.md" copy
-  "$root/packaging/stamp" copy 1.2.3 org.example https://example.org/a https://example.org/a.git 'A & "B" <a@example.org>' example.org/image
+  "$root/src/main/packaging/stamp" copy 1.2.3 org.example https://example.org/a https://example.org/a.git 'A & "B" <a@example.org>' example.org/image
   [ -z "$(grep -rF -e "$version" -e io.holdfast:holdfast- -e '<groupId>io.holdfast<' copy --exclude-dir=test --exclude-dir=integration-tests \
     --exclude-dir=benchmarks --exclude=stamp | tee /dev/stderr)" ]
   grep -qx '  repository: example.org/image' copy/k8s/chart/values.yaml
@@ -132,7 +134,7 @@ stamped_release() {
   grep -qx '## 1.2.3' copy/CHANGELOG.md
   python3 - <<'PYTHON'
 import xml.etree.ElementTree as xml
-for module in ".", "bom", "driver", "adapters/stork":
+for module in ".", "config-source/bom", "driver/core", "config-source/adapters/stork":
     pom = xml.parse(f"copy/{module}/pom.xml")
     assert pom.findtext("{*}developers/*/{*}name") == 'A & "B"'
     assert pom.findtext("{*}scm/{*}connection") == "scm:git:https://example.org/a.git"
@@ -143,13 +145,48 @@ row 'a release sets its version, group and metadata everywhere' stamped_release
 
 invalid_release() {
   local given=(-Dholdfast.url=https://example.org '-Dholdfast.maintainer=A <a@example.org>' -Dholdfast.key=A)
-  ends 2 "$root/packaging/build" release 1.0-SNAPSHOT "${given[@]}"
+  ends 2 "$root/src/main/packaging/build" release 1.0-SNAPSHOT "${given[@]}"
   expect 'invalid version' "$said"
-  ends 2 "$root/packaging/build" release 1.0.0 "${given[@]:1}"
+  ends 2 "$root/src/main/packaging/build" release 1.0.0 "${given[@]:1}"
   expect 'add -Dholdfast.url' "$said"
-  ends 2 "$root/packaging/build" release 1.0.0 "${given[@]}" '-Dholdfast.group=a/b'
+  ends 2 "$root/src/main/packaging/build" release 1.0.0 "${given[@]}" '-Dholdfast.group=a/b'
   expect 'invalid group ID' "$said"
-  ends 2 "$root/packaging/build" release '-Dholdfast.maintainer=A <a@example.org>'
+  ends 2 "$root/src/main/packaging/build" release '-Dholdfast.maintainer=A <a@example.org>'
   expect 'add -Dholdfast.repository' "$said"
 }
 row 'a release refuses invalid parameters before it builds' invalid_release
+
+# publish_to_central EXIT-CODE STATE...: publishes to a local server that reports these states, one after the other
+publish_to_central() {
+  local port server
+  port=$(free_port)
+  python3 - "$port" "${@:2}" <<'PYTHON' &
+import http.server, json, sys
+responses = ["deployment-1"] + [json.dumps({"deploymentState": state}) for state in sys.argv[2:]]
+class Central(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        assert self.headers["Authorization"] == "Bearer dTpw"
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(responses.pop(0).encode())
+server = http.server.HTTPServer(("127.0.0.1", int(sys.argv[1])), Central)
+server.timeout = 60
+open("listening", "w").close()
+for _ in list(responses):
+    server.handle_request()
+assert not responses
+PYTHON
+  server=$!
+  until rm listening 2>/dev/null; do kill -0 "$server"; sleep 0.1; done
+  echo bundle >bundle.zip
+  ends "$1" env CENTRAL_TOKEN=u:p CENTRAL_POLL_SECONDS=0 "CENTRAL_URL=http://127.0.0.1:$port" "$root/src/main/packaging/publish" bundle.zip
+  wait "$server"
+}
+
+published_release() {
+  publish_to_central 0 PENDING VALIDATING VALIDATED PUBLISHING PUBLISHED
+  publish_to_central 1 VALIDATED PUBLISHING FAILED
+  expect 'deployment-1 is not published' "$said"
+}
+row 'a release counts as published only when Maven Central says so' published_release

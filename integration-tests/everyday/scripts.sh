@@ -31,11 +31,11 @@ there() { "${machine[@]}" "$@" && ! grep -s . "$refused"; }
 # A checkout whose Maven, in a local repository, records its calls and pretends to build.
 checkout() {
   local archive=repository/org/apache/maven/apache-maven/1/apache-maven-1-bin.tar.gz
-  mkdir -p checkout/{.mvn/wrapper,server/src/main,server/src/test/java,api} "${archive%/*}"
+  mkdir -p checkout/{.mvn/wrapper,server/app/src/main,server/app/src/test/java,driver/api} "${archive%/*}"
   cp "$root"/{holdfast,mvnw,check} checkout
-  cp -R "$root/server/src/main/launcher" checkout/server/src/main
+  cp -R "$root/server/app/src/main/launcher" checkout/server/app/src/main
   executable apache-maven-1/bin/mvn 'echo "${JAVA_HOME:-} $*" >>"$HOME/builds"' 'sleep 1' \
-    'mkdir -p server/target/quarkus-app && touch server/target/quarkus-app/quarkus-run.jar'
+    'mkdir -p server/app/target/quarkus-app && touch server/app/target/quarkus-app/quarkus-run.jar'
   tar -czf "$archive" apache-maven-1
   printf '%s\n' "distributionUrl=file:///$archive" "distributionSha512Sum=$(sha512sum <"$archive" | cut -d ' ' -f 1)" \
     >checkout/.mvn/wrapper/maven-wrapper.properties
@@ -45,8 +45,8 @@ checkout() {
 # package: gives the application in package/app its launcher
 package() {
   mkdir -p package/prepared
-  cp -R "$root/holdfast" "$root/server/src/main/launcher" package
-  there "$root/packaging/describe-app" package/app >package/launcher/package.sh
+  cp -R "$root/holdfast" "$root/server/app/src/main/launcher" package
+  there "$root/src/main/packaging/describe-app" package/app >package/launcher/package.sh
 }
 
 wrapper_installs_maven() {
@@ -60,7 +60,7 @@ wrapper_installs_maven() {
   ln -s "$PWD/link" tools/mvnw
   there mvnw through-links
   expect through-links "$(cat builds)"
-  echo '@Tag("process") void works()' >checkout/server/src/test/java/SomeIT.java
+  echo '@Tag("process") void works()' >checkout/server/app/src/test/java/SomeIT.java
   there checkout/check SomeIT#works
   expect 'verify .*-Dit.test=SomeIT#works' "$(cat builds)"
   ends 2 there checkout/check SomeIT#work
@@ -84,12 +84,12 @@ launcher_builds() {
   there ./link get k
   wait $!
   expect '/a user/jdk -B .* package$' "$(cat builds)"
-  mkdir checkout/api/target
+  mkdir checkout/driver/api/target
   there ./link get k
   [ "$(wc -l <builds)" = 1 ]
   # The lock of a launcher that was killed.
-  sh -c 'echo $$' >checkout/server/target/holdfast.lock.pid
-  touch checkout/api/pom.xml
+  sh -c 'echo $$' >checkout/server/app/target/holdfast.lock.pid
+  touch checkout/driver/api/pom.xml
   there ./link get k
   [ "$(wc -l <builds)" = 2 ]
 }
@@ -97,8 +97,8 @@ row 'the launcher builds once for each change, without flock' launcher_builds
 
 built_checkout() {
   checkout
-  mkdir -p checkout/server/target/quarkus-app
-  touch checkout/server/target/quarkus-app/quarkus-run.jar
+  mkdir -p checkout/server/app/target/quarkus-app
+  touch checkout/server/app/target/quarkus-app/quarkus-run.jar
   machine+=(HOLDFAST_BUILD=never HOLDFAST_ARCHIVE=never)
 }
 
@@ -170,18 +170,18 @@ aot_cache() {
   built_checkout
   recording_jdk
   machine+=(HOLDFAST_ARCHIVE=)
-  touch -t 202001010000 checkout/server/target/quarkus-app/quarkus-run.jar
+  touch -t 202001010000 checkout/server/app/target/quarkus-app/quarkus-run.jar
   # A failed training run is retried after an hour.
-  touch -d '50 minutes ago' checkout/server/target/server-99.aot
+  touch -d '50 minutes ago' checkout/server/app/target/server-99.aot
   ends 0 there checkout/holdfast server
   [[ $said != *AOTCache=* && $said != *training-launcher* ]]
-  touch -d '70 minutes ago' checkout/server/target/server-99.aot
+  touch -d '70 minutes ago' checkout/server/app/target/server-99.aot
   expect training-launcher "$(there checkout/holdfast server)"
   there checkout/holdfast prepare
   expect '-XX:-AOTAdapterCaching .*AOTCache=' "$(there checkout/holdfast server)"
-  expect ' -- .*-XX:-AOTAdapterCaching' "$(cat checkout/server/target/server-99.aot)"
-  expect '-XX:-AOTAdapterCaching' "$(cat checkout/server/target/client-99.aot)"
-  touch -d tomorrow checkout/server/target/quarkus-app/quarkus-run.jar
+  expect ' -- .*-XX:-AOTAdapterCaching' "$(cat checkout/server/app/target/server-99.aot)"
+  expect '-XX:-AOTAdapterCaching' "$(cat checkout/server/app/target/client-99.aot)"
+  touch -d tomorrow checkout/server/app/target/quarkus-app/quarkus-run.jar
   ends 0 there checkout/holdfast doctor
   [[ $said != *AOTCache=* ]]
 }
@@ -196,7 +196,7 @@ rejected_cache() {
   # Java 17 does not validate a class path with spaces.
   cd ..
   mkdir package
-  cp -R "$root/server/target/quarkus-app" package/app
+  cp -R "$root/server/app/target/quarkus-app" package/app
   package
   ends 0 there package/holdfast prepare
   # A background run would discard its cache after a failed step.
@@ -207,8 +207,9 @@ rejected_cache() {
   said=$(there package/holdfast doctor "${flags[@]}" || true)
   [[ $said == *machine:* && $said != *'class cache'* ]]
 
-  # The JVM rejects the cache of another class path.
-  cp -f package/prepared/client-* package/prepared/server-*
+  # Every JVM rejects a truncated cache. Java 25 accepts the client's cache for the server.
+  head -c 4096 package/prepared/server-* >truncated
+  cp -f truncated package/prepared/server-*
   expect '^note +machine: the class cache does not match' "$(there package/holdfast doctor "${flags[@]}")"
   "${machine[@]}" package/holdfast server "${flags[@]}" >member.log 2>&1 &
   echo $! >>"$work/pids"
@@ -350,7 +351,7 @@ member_serves_first() {
   local signal runs=0 client=http://127.0.0.1:$(free_port)
   training_machine sh
   rm -r installed/app installed/launcher/package.sh
-  ln -s "$root/server/target/quarkus-app" installed/app
+  ln -s "$root/server/app/target/quarkus-app" installed/app
   machine+=("REAL_JAVA=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java[.]home = //p')/bin/java"
     "HOLDFAST_OPTS=-XX:+IgnoreUnrecognizedVMOptions $HOLDFAST_OPTS")
   # Older JVMs reject this option even so.

@@ -81,7 +81,7 @@ row 'a configuration in UTF-16 with the ends of lines of Windows is read, and th
 
 unusable_files() {
   printf 'data-dir: data\nname: caf\351\n' >latin.yaml
-  refused 'latin.yaml: not UTF-8 at line 2; save it as UTF-8' server --config-file latin.yaml
+  refused 'latin.yaml: line 2, column 10: not valid UTF-8; save it as UTF-8' server --config-file latin.yaml
   printf 'peer-transport-security:\n  peer-cert-file: no.pem\n  peer-key-file: no-key.pem\n' >peers.yaml
   refused 'peers.yaml: peer-transport-security.peer-cert-file' server --config-file peers.yaml
 }
@@ -99,8 +99,8 @@ certificate_that_expires() {
     "$(curl -sf --cacert cert.pem "$url/metrics")"
 }
 row 'a certificate that expires in ten days is warned of, and a metric has the date' certificate_that_expires
-unit_row 'a certificate that has expired is warned of' server TlsMaterialTest#certificatesAreWarnedOfThirtyDaysBeforeTheyExpire
-unit_row 'both authorities of a bundle count, with byte order marks and in UTF-16' server PemFileTest#everyCertificateOfABundleCountsHoweverItWasSaved
+unit_row 'a certificate that has expired is warned of' server/app TlsMaterialTest#certificatesAreWarnedOfThirtyDaysBeforeTheyExpire
+unit_row 'both authorities of a bundle count, with byte order marks and in UTF-16' server/app PemFileTest#everyCertificateOfABundleCountsHoweverItWasSaved
 
 member_that_was_not_added() {
   local first cluster
@@ -122,7 +122,7 @@ member_that_was_not_added() {
   expect ' second, ' "$(ctl member list)"
 }
 row 'a member that was started before it was added is told what to do, and joins then' member_that_was_not_added
-unit_row 'a directory of a cluster that never came about is called that' server ClusterTest#aMemberOfAClusterThatNeverCameAboutIsToldSo
+unit_row 'a directory of a cluster that never came about is called that' server/app ClusterTest#aMemberOfAClusterThatNeverCameAboutIsToldSo
 
 data_of_etcd() {
   choose_urls
@@ -135,7 +135,7 @@ data_of_etcd() {
   ctl snapshot save old.db
   kill "$pid"
   wait "$pid" || true
-  refused "old is an etcd data directory.*docs/getting-started/migrating-from-etcd.md" server --data-dir old
+  refused "old is an etcd data directory.*docs/migrate/etcd.md" server --data-dir old
   expect 'Restored 1 key.* at revision 2 into new' "$("$root/holdfast" snapshot restore old.db --data-dir new --bump-revision 0)"
 }
 row 'the data directory of an etcd is called that, and its snapshot is taken over' data_of_etcd

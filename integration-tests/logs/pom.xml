@@ -16,7 +16,7 @@
 
   <properties>
     <log4j.version>2.26.1</log4j.version>
-    <logback.version>1.5.21</logback.version>
+    <logback.version>1.6.10</logback.version>
   </properties>
 
   <dependencies>

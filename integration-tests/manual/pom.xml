@@ -14,7 +14,7 @@
   <description>Checks the links and the index of the manual; depends on no other module</description>
 
   <properties>
-    <commonmark.version>0.24.0</commonmark.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

@@ -9,7 +9,7 @@ build_programs() { # build_programs STEP...
     mv "$cache/part.tar" "$cache/debian.tar"
   fi
   [ "${HOLDFAST_BUILD:-}" = never ] ||
-    (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl server,config-source,spring-boot-starter -am package)
+    (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl server/app,config-source/microprofile,config-source/spring -am package)
   [[ " $* " != *' released_image '* ]] || dirname "$("$here/../build-commit.sh" 88b57932)" >"$work/released-tree"
   [[ " $* " == *' application_images '* ]] || return 0
   # The pods get Holdfast's settings from their environment.
@@ -38,7 +38,7 @@ step_base_images() {
 }
 
 step_server_image() {
-  CONTAINER_ENGINE=podman JAVA_IMAGE=localhost/java "$root/packaging/build" image
+  CONTAINER_ENGINE=podman JAVA_IMAGE=localhost/java "$root/src/main/packaging/build" image
   load_image "localhost/holdfast:$version"
 }
 

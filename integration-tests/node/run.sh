@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the image, the chart and the commands of docs/operations/kubernetes.md on a real Kubernetes node.
+# Runs the image, the chart and the commands of docs/operate/kubernetes.md on a real Kubernetes node.
 #
 #   integration-tests/drill.sh node            starts a node, runs all steps, and removes the node
 #   integration-tests/drill.sh node up         starts a node, and keeps it until "down"

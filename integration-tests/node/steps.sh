@@ -9,13 +9,13 @@ steps=(base_images server_image application_images guide spring doctor console h
 # The variables of the guide.
 export REGISTRY=localhost CHART=$root/target/packages/holdfast-$version.tgz
 
-block() { # block HEADING LANGUAGE [PAGE]: the first such code block under a heading of the manual
+block() { # block HEADING LANGUAGE: the first such code block under a heading of the guide
   awk -v heading="$1" -v fence="\`\`\`$2" '
     copying && /^```/ { exit }
     copying { print }
     !copying && sub(/^#+ /, "") { inside = $0 == heading }
     inside && $0 == fence { copying = 1 }
-    END { exit !copying }' "$root/docs/operations/${3:-kubernetes}.md"
+    END { exit !copying }' "$root/docs/operate/kubernetes.md"
 }
 
 run_block() {
@@ -34,7 +34,7 @@ refused() { # refused PATTERN COMMAND...
 }
 
 start_over() { # start_over NAMESPACE
-  "$root/packaging/build" chart
+  "$root/src/main/packaging/build" chart
   kubectl delete namespace holdfast shop --ignore-not-found
   rm -f acknowledged
   kubectl create namespace "$1"
@@ -210,7 +210,18 @@ restart_both() {
 
 step_restarts() {
   local application
-  block Kubernetes yaml restarts >shop.patch
+  cat >shop.patch <<'END'
+spec:
+  replicas: 3
+  template:
+    spec:
+      containers:
+        - name: shop
+          env:
+            - {name: HOLDFAST_CONFIG_RESTART, value: exit}
+            - {name: HOLDFAST_CONFIG_RESTART_DRAIN, value: 12s}
+          readinessProbe: {httpGet: {path: /q/health/ready, port: 8080}, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 3}
+END
   sed 's/shop/orders/; s:/q/health/ready:/actuator/health/readiness:' shop.patch >orders.patch
   for application in shop orders; do
     # New pods have no restarts to count.

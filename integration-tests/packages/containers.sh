@@ -5,7 +5,7 @@ build_image() {
   trap 'for name in $(podman ps -aq); do podman logs --tail 4 "$name"; done; podman rm --all --force --time 0' EXIT
   if ! podman image exists holdfast; then
     tar -C "$debian" -c . | podman import --change 'ENV PATH=/usr/local/bin:/usr/sbin:/usr/bin' - localhost/java
-    CONTAINER_ENGINE=podman JAVA_IMAGE=localhost/java "$root/packaging/build" image
+    CONTAINER_ENGINE=podman JAVA_IMAGE=localhost/java "$root/src/main/packaging/build" image
   fi
 }
 

@@ -18,14 +18,14 @@ kill_unit() {
 }
 
 try_archive() {
-  boot "$("$root/packaging/build" archive)"
+  boot "$("$root/src/main/packaging/build" archive)"
   there sh -c 'tar -xzf /package -C /opt --strip-components 1 && chown -R nobody /opt'
   there systemd-run --unit holdfast --uid nobody --working-directory /opt -p Restart=always /opt/holdfast server
   main_job kill_unit there /opt/holdfast
 }
 
 try_deb() {
-  boot "$("$root/packaging/build" deb)"
+  boot "$("$root/src/main/packaging/build" deb)"
   there dpkg --install /package
   there sh -c 'test -s /usr/share/holdfast/prepared/client-*'
   there timeout 180 systemctl enable --now holdfast || { there journalctl -u holdfast; return 1; }
@@ -42,10 +42,10 @@ try_deb() {
 
 # The guide to a secured cluster. n1 runs from the Debian package; n2, n3 and the commands run from the archive.
 try_secured() {
-  boot "$("$root/packaging/build" deb)"
+  boot "$("$root/src/main/packaging/build" deb)"
   there env HOLDFAST_ARCHIVE=never dpkg --install /package
   mkdir program
-  tar -xzf "$("$root/packaging/build" archive)" -C program --strip-components 1
+  tar -xzf "$("$root/src/main/packaging/build" archive)" -C program --strip-components 1
   export HOLDFAST_ARCHIVE=never HOLDFAST_DIAL_TIMEOUT=60s HOLDFAST_COMMAND_TIMEOUT=60s PATH=$PWD/program:$PATH
   ssh() {
     local host=${1#root@}
@@ -56,7 +56,7 @@ try_secured() {
   }
   # The guide's "wait" must not wait for the machine.
   disown -a
-  eval "$(sed -n '/^```sh/,/^```$/{/^```$/q;/^```/d;s/\bn\([123]\)\b/127.0.0.\1/g;p}' "$root/docs/security/securing-a-cluster.md")"
+  eval "$(sed -n '1,/^## Set up three members$/d;/^```sh/,/^```$/{/^```$/q;/^```/d;s/\bn\([123]\)\b/127.0.0.\1/g;p}' "$root/docs/operate/install.md")"
   local findings
   findings=$(there runuser -u holdfast -- holdfast doctor --config-file /var/lib/holdfast/holdfast.yaml)
   expect '^$' "$(grep -v '^ok' <<<"$findings")"

@@ -11,8 +11,8 @@ set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 case ${ONLY:=} in '' | folder) ;; *) echo "ONLY must be empty or folder" >&2; exit 2 ;; esac
 if [ $# = 0 ]; then
-  [ -n "$ONLY" ] || (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl config-source,spring-boot-starter -am package)
-  set -- "$("$root/packaging/build" archive)"
+  [ -n "$ONLY" ] || (cd "$root" && ./mvnw -B -ntp -q -DskipTests -pl config-source/microprofile,config-source/spring -am package)
+  set -- "$("$root/src/main/packaging/build" archive)"
 fi
 WORK=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-year.XXXXXX")
 mkdir "$WORK/program" "$WORK/operator"
@@ -125,22 +125,22 @@ lost_folder() {
   local before processes
   before=$(failed_connections) processes=$(cat "$WORK"/n?.pid)
   mv cluster lost
-  walk $guide 'Fetch the files from the hosts'
+  walk operate/recover 'Fetch the files from the hosts'
   distribute_ca
   refused 'previous step' holdfast cluster rotate-ca issue
-  walk $guide 'Replace the lost CAs'
+  walk operate/recover 'Replace the lost CAs'
   distribute_ca
   cmp cluster/ca/server/ca.pem "$WORK/ca.pem"
   cmp cluster/ca/peer/ca.pem "$WORK/n1/peer-ca.pem"
   cmp lost/admin/encryption-keys cluster/admin/encryption-keys
   refused 'older than the installed' install_from lost n1
-  walk $guide 'Renew the certificates'
+  walk operate/tls 'Renew the certificates'
   check 'a lost folder'
   expect "^$before\$" "$(failed_connections)"
   [ "$processes" = "$(cat "$WORK"/n?.pid)" ]
 }
 
-guide=security/securing-a-cluster
+guide=operate/install
 walk $guide 'Set up three members' "s|^holdfast init|${INIT_WITH:-holdfast} init|"
 walk $guide 'Copy the folders'
 distribute_ca
@@ -152,24 +152,25 @@ holdfast put config/shop/greeting step0
 if [ -n "$ONLY" ]; then
   background writer write before
   cp -Rp cluster stale
-  walk $guide 'Renew the certificates'
+  walk operate/tls 'Renew the certificates'
   stale_copy
   lost_folder
   echo PASSED
   exit
 fi
 sed -i "s|rootcert=[^&]*|rootcert=$WORK/ca.pem|" application.properties
+export HOLDFAST_SECRETS_DIR=$PWD/secrets
 "$root/integration-tests/build-example.sh" quarkus "$WORK/shop" application.properties -q -Dmaven.test.skip package
 background shop java -Xmx128m -XX:TieredStopAtLevel=1 "-Duser.home=$WORK/shop" -Dquarkus.http.host=127.0.0.1 "-Dquarkus.http.port=$first_port" \
   -Dholdfast.config.startup-timeout=2m -jar "$WORK/shop/target/quarkus-app/quarkus-run.jar"
 await greets step0
 background prober probe
 background writer write before
-walk operations/monitoring 'Changing the log level at runtime'
+walk operate/monitor 'Changing the log level at runtime'
 walk $guide 'Change a setting'
 check 'a changed setting'
 
-walk $guide 'Renew the certificates'
+walk operate/tls 'Renew the certificates'
 check 'renewed certificates'
 
 cp -R cluster outdated
@@ -178,10 +179,10 @@ check 'a new encryption key'
 
 holdfast cluster rotate-ca trust
 refused 'previous step' holdfast cluster rotate-ca issue
-walk $guide 'Trust the new CAs'
+walk operate/tls 'Trust the new CAs'
 distribute_ca
 cp -Rp cluster stale
-walk $guide 'Switch to the new CAs'
+walk operate/tls 'Switch to the new CAs'
 distribute_ca
 refused 'certificate' curl -sS --cacert outdated/admin/ca.pem "https://$(address n1)/health"
 [ "$(cat "$WORK/ca.pem" "$WORK/n1/peer-ca.pem" | grep -c BEGIN)" = 2 ]
@@ -192,44 +193,44 @@ lost_folder
 
 stop n3 KILL
 rm -r "$WORK/n3"
-walk operations/membership 'Replacing a failed member'
+walk operate/members 'Replacing a failed member'
 check 'a replaced host'
 
-walk operations/membership 'Adding a member'
+walk operate/members 'Adding a member'
 grep -q quota-backend-bytes "$WORK/n6/holdfast.yaml"
 check 'five members'
 
 rm cluster/admin/root-password
-walk security/authentication 'Lost root password' 's/^until \([^;]*\); do.*/await \1/'
+walk operate/access 'Lost root password' 's/^until \([^;]*\); do.*/await \1/'
 expect ResetRootPassword "$(holdfast audit --by root)"
 refused 'wrong password' holdfast user list --password-file outdated/admin/root-password
 check 'a new root password'
 
-walk operations/backup-and-restore 'Copying the backups'
+walk operate/recover 'Copying the backups'
 scheduled=(backups/*.db)
 holdfast cluster restore "${scheduled[0]}" --dry-run
 cp "$WORK/written" "$WORK/backed-up"
 # A linearizable read makes n1 apply all of those writes.
 holdfast get config/shop/greeting --endpoints "https://$(address n1)"
-walk operations/backup-and-restore 'Taking a backup'
+walk operate/recover 'Taking a backup'
 refused 'keys that the folder lacks' holdfast cluster restore backup.db --directory outdated
 for name in $(members); do stop "$name" KILL; rm -r "${WORK:?}/$name"; done
 stop writer KILL
 mkdir "$WORK/rescuer"
 mv cluster backup.db "$WORK/rescuer"
 cd "$WORK/rescuer"
-walk operations/backup-and-restore 'Restoring from a backup' "/systemctl stop/d;s/n1 n2 n3/$(members)/"
+walk operate/recover 'Restoring from a backup' "/systemctl stop/d;s/n1 n2 n3/$(members)/"
 mv "$WORK/backed-up" "$WORK/written"
 background writer write after
 check 'a restore after the loss of all hosts'
 
-walk operations/membership 'Removing a member'
+walk operate/members 'Removing a member'
 check 'a removed member'
 
 stop writer KILL
 holdfast get config/shop/greeting --endpoints "https://$(address n1)"
 for name in n2 n4 n5; do stop "$name" KILL; rm -r "${WORK:?}/$name"; done
-walk operations/disaster-recovery 'Quorum loss'
+walk operate/recover 'Quorum loss'
 holdfast cluster add n2
 copy n1 n2
 . cluster/admin/env.sh

@@ -1,1 +1,1 @@
-../../monitoring/alerts.yaml
+../../src/main/monitoring/alerts.yaml

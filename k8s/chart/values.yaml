@@ -46,10 +46,10 @@ flags: {}
 
 resources:
   requests: {cpu: 250m, memory: 512Mi}
-  # The maximum JVM heap is 60% of this limit. See docs/operations/memory.md for sizing.
+  # The maximum JVM heap is 60% of this limit. See docs/operate/capacity.md for sizing.
   limits: {memory: 1Gi}
 
-# To change these later, see "Expanding the volumes" in docs/operations/kubernetes.md.
+# To change these later, see "Expanding the volumes" in docs/operate/kubernetes.md.
 storage:
   size: 8Gi
   # Defaults to the cluster's default StorageClass.
@@ -73,7 +73,7 @@ backups:
 # The issuer is added to flags.oidc-issuers, unless an entry there has the username-prefix "k8s:".
 serviceAccountIssuer: ""
 
-# See docs/operations/kubernetes.md.
+# See docs/operate/kubernetes.md.
 restore:
   # A job that replays the WAL archive with the encryption keys before the upgrade, which fails if the job does.
   verify: false

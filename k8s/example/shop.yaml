@@ -1,4 +1,4 @@
-# A Quarkus or Spring Boot application that signs in with its service account; see docs/operations/kubernetes.md.
+# A Quarkus or Spring Boot application that signs in with its service account; see docs/operate/kubernetes.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: shop}
@@ -22,10 +22,7 @@ spec:
             - name: HOLDFAST_CONFIG_URL
               value: etcd://holdfast.holdfast.svc:2379?tls=verify-full&rootcert=/var/run/secrets/holdfast/ca.crt&tokenFile=/var/run/secrets/holdfast/token
             - {name: HOLDFAST_CONFIG_INSTANCE, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            - {name: HOLDFAST_CONFIG_REPORT, value: "true"}
-            - {name: HOLDFAST_CONFIG_PUBLISH_SCHEMA, value: "true"}
             - {name: HOLDFAST_CONFIG_LOCAL_CACHE, value: "true"}
-            - {name: HOLDFAST_CONFIG_BUSY_TIMEOUT, value: 2m}
             - {name: XDG_CACHE_HOME, value: /var/cache/shop}
           # Without a request, the pod gets almost no CPU time on a busy node.
           resources: {requests: {cpu: 100m}}

@@ -7,6 +7,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>holdfast-server</artifactId>
@@ -40,12 +41,12 @@
   <dependencies>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-store</artifactId>
+      <artifactId>holdfast-member</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.holdfast</groupId>
-      <artifactId>holdfast-support</artifactId>
+      <artifactId>holdfast-configuration</artifactId>
       <version>${project.version}</version>
     </dependency>
     <!-- Only for the assembly of the program's commands; ArchitectureTest enforces that. -->
@@ -53,60 +54,6 @@
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-cli</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <!-- The REST API's identities; the store's users are an Elytron realm. -->
-    <dependency>
-      <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-elytron-security</artifactId>
-    </dependency>
-    <!-- The text form of bcrypt hashes. -->
-    <dependency>
-      <groupId>org.wildfly.security</groupId>
-      <artifactId>wildfly-elytron-password-impl</artifactId>
-    </dependency>
-    <!-- The REST API. The JSON gateway and the plain HTTP endpoints are routes of its HTTP server. -->
-    <dependency>
-      <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-rest</artifactId>
-    </dependency>
-    <!-- Maps the REST API's records. Not quarkus-rest-jackson, which buffers a whole response. -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <!-- The bounds of parameters; only the annotations are used. -->
-    <dependency>
-      <groupId>jakarta.validation</groupId>
-      <artifactId>jakarta.validation-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.microprofile.openapi</groupId>
-      <artifactId>microprofile-openapi-api</artifactId>
-    </dependency>
-    <!-- gRPC servers and clients over Netty: plain, as the client port is a listener of our own. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-    </dependency>
-    <!-- gRPC's reflection services; a library, not the extension with its second server. -->
-    <dependency>
-      <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-grpc-reflection</artifactId>
-    </dependency>
-    <!-- The JSON gateway calls the gRPC services inside the process, through their interceptors. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-inprocess</artifactId>
-    </dependency>
-    <!-- Liveness, readiness and startup probes. -->
-    <dependency>
-      <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-smallrye-health</artifactId>
-    </dependency>
-    <!-- Metrics in the Prometheus text format. -->
-    <dependency>
-      <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-micrometer-registry-prometheus</artifactId>
     </dependency>
     <!-- Builds the image from src/main/docker when quarkus.container-image.build is asked for. -->
     <dependency>
@@ -118,49 +65,10 @@
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>
-    <!-- Protobuf to JSON for the gateway. -->
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <!-- Reads keys in PEM (PKCS#8, PKCS#1, SEC 1) and signs certificates: TLS. Its bcrypt is twice as fast as Elytron's. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
-    </dependency>
-    <!-- JSON Schema, with regular expressions that match in linear time. -->
-    <dependency>
-      <groupId>com.networknt</groupId>
-      <artifactId>json-schema-validator</artifactId>
-      <version>${json-schema-validator.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.dataformat</groupId>
-          <artifactId>jackson-dataformat-yaml</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
-      <version>${re2j.version}</version>
-    </dependency>
     <!-- For ClientJar. -->
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
-    </dependency>
-    <!-- Signed tokens (JSON Web Tokens). -->
-    <dependency>
-      <groupId>org.bitbucket.b_c</groupId>
-      <artifactId>jose4j</artifactId>
-    </dependency>
-    <!-- S3's protocol for the archive: one small jar without dependencies, which looks for no
-         credentials by itself. Loaded only for an s3:// archive. -->
-    <dependency>
-      <groupId>com.github.davidmoten</groupId>
-      <artifactId>aws-lightweight-client-java</artifactId>
-      <version>0.1.24</version>
     </dependency>
     <!-- Seeds, the Raft simulation, simulated disks and sample files. -->
     <dependency>
@@ -260,7 +168,7 @@
                   <fileMappers>
                     <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/>
                   </fileMappers>
-                  <outputDirectory>${project.build.outputDirectory}/io/holdfast/server/rest/codemirror</outputDirectory>
+                  <outputDirectory>${project.build.outputDirectory}/io/holdfast/server/console/codemirror</outputDirectory>
                 </artifactItem>
               </artifactItems>
             </configuration>
@@ -287,9 +195,9 @@
                 <concat destfile="${project.build.directory}/licenses/THIRD-PARTY.txt" encoding="UTF-8" outputencoding="UTF-8">
                   <file file="${holdfast.licenses.file}"/>
                   <string value="${line.separator}[CodeMirror ${codemirror.version}]${line.separator}${line.separator}"/>
-                  <file file="${project.build.outputDirectory}/io/holdfast/server/rest/codemirror/LICENSE"/>
+                  <file file="${project.build.outputDirectory}/io/holdfast/server/console/codemirror/LICENSE"/>
                 </concat>
-                <copy file="${project.basedir}/../LICENSE" todir="${project.build.directory}/licenses"/>
+                <copy file="${project.basedir}/../../LICENSE" todir="${project.build.directory}/licenses"/>
               </target>
             </configuration>
           </execution>
@@ -312,10 +220,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.xolstice.maven.plugins</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-      </plugin>
       <!-- At build time rather than by the Quarkus extension, which would cost every start. -->
       <plugin>
         <groupId>io.smallrye</groupId>
@@ -327,10 +231,11 @@
               <goal>generate-schema</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.outputDirectory}/io/holdfast/server/rest/v1</outputDirectory>
+              <outputDirectory>${project.build.outputDirectory}/io/holdfast/server/app/openapi</outputDirectory>
               <outputFileTypeFilter>JSON</outputFileTypeFilter>
-              <scanDependenciesDisable>true</scanDependenciesDisable>
-              <filter>io.holdfast.server.rest.v1.OpenApiFilter</filter>
+              <!-- Most resources are in the modules member and configuration. -->
+              <scanPackages>io.holdfast.server</scanPackages>
+              <filter>io.holdfast.server.app.openapi.OpenApiFilter</filter>
               <scanners>JAX-RS</scanners>
               <systemPropertyVariables>
                 <mp.openapi.extensions.smallrye.defaultProduces>application/json</mp.openapi.extensions.smallrye.defaultProduces>

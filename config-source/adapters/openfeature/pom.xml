@@ -8,7 +8,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>holdfast-openfeature</artifactId>
   <name>Holdfast provider for OpenFeature</name>
@@ -25,13 +25,6 @@
       <groupId>io.holdfast</groupId>
       <artifactId>holdfast-formats</artifactId>
       <optional>true</optional>
-    </dependency>
-    <!-- Unused, because its results differ from JsonLogic's reference implementation. Earlier
-         releases put it on the class path of applications, so it stays. -->
-    <dependency>
-      <groupId>io.github.jamsesso</groupId>
-      <artifactId>json-logic-java</artifactId>
-      <version>${json-logic.version}</version>
     </dependency>
     <!-- Parses flag definitions. -->
     <dependency>

@@ -8,7 +8,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>holdfast-spring-cloud-discovery</artifactId>
   <name>Holdfast service discovery for Spring Cloud</name>

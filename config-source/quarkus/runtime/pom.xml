@@ -7,7 +7,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
   <artifactId>holdfast-quarkus</artifactId>
@@ -32,13 +32,6 @@
     <dependency>
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-devservices</artifactId>
-    </dependency>
-    <!-- Unused here. Quarkus 3.33 renamed this artifact and its package, and applications may
-         compile against the one that earlier releases of this extension brought along. -->
-    <dependency>
-      <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-registry</artifactId>
-      <version>3.31.4</version>
     </dependency>
   </dependencies>
 

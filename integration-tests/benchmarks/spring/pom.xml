@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>4.2.0</version>
+    <version>4.2.1</version>
     <relativePath/>
   </parent>
   <groupId>io.holdfast</groupId>
@@ -34,7 +34,7 @@
         <dependency>
           <groupId>org.springframework.cloud</groupId>
           <artifactId>spring-cloud-starter-config</artifactId>
-          <version>5.1.0</version>
+          <version>5.1.1</version>
         </dependency>
       </dependencies>
     </profile>
@@ -44,7 +44,7 @@
         <dependency>
           <groupId>org.springframework.cloud</groupId>
           <artifactId>spring-cloud-config-server</artifactId>
-          <version>5.1.0</version>
+          <version>5.1.1</version>
         </dependency>
       </dependencies>
     </profile>

@@ -29,6 +29,7 @@ await play({
     await confirm('Grant');
     await see('work/*');
     await button('Edit role writer').click();
+    await dialog.getByLabel('Filter roles').fill('reader');
     await dialog.getByLabel('reader').check();
     await dialog.getByLabel('audit').check();
     await look('role');
@@ -38,6 +39,7 @@ await play({
     await dialog.getByLabel('Password').fill(PASSWORD);
     await confirm('Add user');
     await button('Roles of developer').click();
+    await dialog.getByLabel('Filter roles').fill('writer');
     await dialog.getByLabel('writer').check();
     await confirm('Save');
     await see('writer', page.getByRole('table', {name: 'Users'}));

@@ -59,7 +59,7 @@ await play({
 
   async 'the page of a reverted rollout says so, and a dialog does not outlast its page'() {
     await link('more-workers').click();
-    await see('the rollout revert-more-workers has undone these changes', main);
+    await see('Reverted by the rollout revert-more-workers', main);
     assert.equal(await button('Revert').count(), 0);
     await lookAtBothSizes('reverted');
     await button('Delete').click();

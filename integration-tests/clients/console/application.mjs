@@ -162,6 +162,7 @@ await play({
     await confirm('Save');
     assert.deepEqual([await stored('config/orders/mail/'), await stored('config/orders/db.pool.')], [{host: 'relay', port: 'none'}, {size: '11'}]);
     await cell('mail.port', 'Value').locator('.notice').waitFor();
+    await button('Cancel the edit of db.pool.size').click();
   },
 
   async 'two profiles are compared'() {
@@ -173,6 +174,7 @@ await play({
     await button('Reveal values').click();
     await see('hunter2');
     await link('Instances').click();
+    await page.getByLabel('Filter instances').fill('orders-49');
     await see('1@orders-49');
   },
 
@@ -249,6 +251,7 @@ await play({
     assert.equal((await stored('config/returns/'))['db/password'], 'pa$$word');
     assert.match(await typeOf('config/returns/db/password'), /literal=true/);
     await button('Edit db.password').click();
+    await button('Reveal db.password').click();
     assert.equal(await textbox('db.password').inputValue(), 'pa$$word');
     await literal.uncheck();
     await button('Review changes').click();
@@ -277,6 +280,27 @@ await play({
     await confirm('Save');
     assert.deepEqual(await stored('config/clinic/'), {rooms: '4'});
     assert.deepEqual(await stored('config/clinic,default/'), {vets: '3'});
+  },
+
+  async 'unset settings of the framework come last, and a rejection outlives its instance'() {
+    await put('holdfast/schemas/config/ward/@application/1', JSON.stringify({
+      holdfastSchema: 2, application: 'ward', version: '1', dialect: 'spring',
+      properties: ['spring.mail.host', 'spring.servlet.multipart.enabled', 'vets'].map(name => ({name, type: 'string', javaType: 'String'})),
+    }));
+    const seen = Number(await put('config/ward/spring.mail.host', 'post'));
+    await put('holdfast/instances/ward/1', JSON.stringify({
+      format: 1, instance: 'ward-1', revision: seen, dialect: 'spring',
+      prefixes: ['config/ward,default/', 'config/ward/', 'config/application,default/', 'config/application/'],
+      rejected: [{target: 'Mail', reason: 'cannot use spring.mail.host'}], states: {seen, listed: [{state: 'rejected', names: ['spring.mail.host']}]},
+    }));
+    await open('properties/config/ward');
+    await see('1 rejected it', row('spring.mail.host'));
+    assert.deepEqual((await main.locator('td:first-child').allTextContents()).slice(-3), ['spring.mail.host', 'vets', 'spring.servlet.multipart.enabled']);
+    while ((await entries('holdfast/rollouts/data/rejections/ward')).length === 0) {
+      await page.waitForTimeout(50);
+    }
+    await call('kv/deleterange', {key: btoa('holdfast/instances/ward/1')});
+    await see('rejected earlier', row('spring.mail.host'));
   },
 
   async 'in the dark, on a phone, and for a reader'() {

@@ -44,7 +44,7 @@ await play({
     await become('root');
     await open('rollout/verbose-kiln');
     await button('Approve').click();
-    await see(/restored 15\smin after the publication/, dialog);
+    await see('15m after its publication, the previous values are restored', dialog);
     await confirm('Approve');
     await post('rollouts/verbose-kiln/start');
     await open(PROPERTIES);
@@ -75,7 +75,7 @@ await play({
     assert.equal(await button('Revert').count(), 0);
     assert.deepEqual(await stored('config/kiln'), {',prod/level': 'DEBUG', '/cache': 'on'});
 
-    await Promise.all(['verbose-kiln', 'uncached', 'revert-uncached'].map(name => send('DELETE', `/api/v1/rollouts/${name}`)));
+    await Promise.all(['verbose-kiln', 'keep-verbose-kiln', 'uncached', 'revert-uncached'].map(name => send('DELETE', `/api/v1/rollouts/${name}`)));
     await call('kv/deleterange', {key: btoa('config/kiln,'), range_end: btoa('config/kiln0')});
     await call('auth/user/delete', {name: 'potter'});
     await call('auth/role/delete', {role: 'potter'});

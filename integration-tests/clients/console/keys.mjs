@@ -90,6 +90,18 @@ await play({
     assert.deepEqual(JSON.parse(await readFile(await file.path())), {'db/host': 'staging-db', 'db/pool': '20', motd: 'Grüße'});
   },
 
+  async 'a download asks before it saves a secret'() {
+    await put('vault/db/password', 'hunter2');
+    const back = page.url();
+    await open('export/vault/');
+    await button('Download').click();
+    await dialog.getByText('in plain text').waitFor();
+    await look('export-secrets');
+    const [file] = await Promise.all([page.waitForEvent('download'), confirm('Download with secrets')]);
+    assert.match(await readFile(await file.path(), 'utf8'), /hunter2/);
+    await page.goto(back);
+  },
+
   async 'promotion of a part, its undoing, and the way back to a revision'() {
     const first = await put('production/db/host', 'production-db');
     await put('production/db/pool', '10');

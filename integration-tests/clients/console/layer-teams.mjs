@@ -23,6 +23,8 @@ await play({
     await list.fill('kafka');
     await see('broker-1', dialog.locator('.plan'));
     await confirm('Save');
+    await see('completed', main.locator('.title'));
+    await open('setup/config/orders');
     await see('It uses kafka', main);
     await open('properties/config/orders,prod');
     await see('broker-1', main);
@@ -38,26 +40,28 @@ await play({
     await lookAtBothSizes('layer-activity');
   },
 
-  async 'under a rule, the list waits in the inbox until it is discarded'() {
+  async 'under a rule, the list waits in the inbox until it is deleted'() {
     await send('PUT', '/api/v1/approval-rules?prefix=config/orders,prod/');
     await open('setup/config/orders');
     await button('Change shared layers').click();
     await list.fill('');
     await see('broker-2', dialog.locator('.plan'));
     await confirm('Save');
+    await see('needs the approval', main);
     await open('inbox/');
-    await page.getByRole('table', {name: 'Your lists'}).getByRole('link', {name: 'orders'}).click();
-    await button('Discard the new list').click();
-    await see('withdrawal of the list', dialog);
-    await confirm('Discard');
-    await button('Discard the new list').waitFor({state: 'hidden'});
+    await page.getByRole('table', {name: 'Your drafts'}).getByRole('link', {name: /^shared-layers-/}).click();
+    await button('Delete').click();
+    await confirm('Delete');
+    await open('inbox/');
+    await see('You have no drafts', main);
   },
 
   async 'the team of the layer sees how its rollout goes, but not on which instances'() {
     const prefixes = ['orders', 'kafka', 'application'].flatMap(name => [`config/${name},prod/`, `config/${name}/`]);
     await put('holdfast/instances/orders/a1', JSON.stringify({format: 1, id: 'a1', instance: 'pod-7', revision: 1, prefixes}));
-    await post('rollouts', {name: 'brokers', target: 'config/kafka/', changes: [{key: 'config/kafka/servers', value: 'broker-3'}]});
-    await send('POST', '/api/v1/rollouts/brokers/approve', '{}', {Authorization: await tokenOf('ann')});
+    const created = await post('rollouts', {name: 'brokers', target: 'config/kafka/', changes: [{key: 'config/kafka/servers', value: 'broker-3'}]});
+    const {draftId} = await created.json();
+    await send('POST', '/api/v1/rollouts/brokers/approve', JSON.stringify({draftId}), {Authorization: await tokenOf('ann')});
     await post('rollouts/brokers/start', {stages: '100%', reportTimeoutSeconds: 3600});
     await become('kim');
     await open('properties/config/kafka');

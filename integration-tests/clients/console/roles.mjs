@@ -289,10 +289,9 @@ await play({
     await button('Review changes').click();
     await see(`${DEV}partner/id contains the mask`);
     await replace('partner/id=••••••••\n', '');
-    await replace('\nmail.port=2525', 'typed\nmail.port=26');
+    await replace('mail.port=2525', 'mail.port=26');
     await button('Review changes').click();
     await see('This secret would be lost', dialog);
-    await see('added to the old secret', dialog);
     await lookAtBothSizes('roles-text-review');
     await assertMasked();
     await confirm('Save');

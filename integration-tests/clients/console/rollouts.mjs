@@ -45,8 +45,12 @@ await play({
     await Promise.all([put('config/till/pool', '10'), put('config/till/password', 'hunter2'), ...IDS.map(id => report(id))]);
     await open('rollouts-of/config/till');
     await signIn('root');
-    await act('Require approval');
-    await see('Users with write permission');
+    await button('Require approval').click();
+    assert.equal(await textbox('Stages of every rollout (optional)').inputValue(), '1@1m,100%');
+    await lookAtBothSizes('require-approval');
+    await textbox('Stages of every rollout (optional)').clear();
+    await confirm('Require approval');
+    await see('1 user with write permission');
   },
 
   async 'a write that needs approval becomes a draft'() {
@@ -63,7 +67,7 @@ await play({
     assert.equal(await named('Request approval').getByLabel('Message').count(), 0, 'the review has asked for the message');
     await look('save-as-draft');
     await button('Send request', named('Request approval')).click();
-    await state('draft');
+    await state('draft, needs approval');
     await see(MARKUP, main);
     await see('needs the approval');
     await button('Reveal values').waitFor();
@@ -88,7 +92,7 @@ await play({
     await act('Abort');
     await act('Start again', 'Start');
     await answer(1, {ready: false, failure: `readiness is down ${MARKUP}`});
-    await state('rolled back');
+    await state('rolled back, unconfirmed');
     await see(`readiness is down ${MARKUP}`, main.getByRole('alert'));
     await lookAtBothSizes('rolled-back');
   },
@@ -122,7 +126,7 @@ await play({
     await button('Resume').click();
     await state('running');
     await act('Promote');
-    await state('completed');
+    await state('unconfirmed');
     await see('were not applied: password');
     await lookAtBothSizes('rollout-completed');
     assert.deepEqual(await stored('config/till/'), {password: 'hunter3', pool: '20'});
@@ -141,14 +145,14 @@ await play({
     const name = 'revert-revert-larger-pool';
     const revert = async () => {
       await open('rollout/revert-larger-pool');
-      await state('completed');
+      await state('unconfirmed');
       await act('Revert');
       await page.waitForURL(url => url.hash.includes(`/${name}`));
     };
     await revert();
     await send('POST', `/api/v1/rollouts/${name}/reject`, JSON.stringify({message: 'Größe'}), {Authorization: await tokenOf('carla')});
     await revert();
-    await see('Warning: this revert replaces the draft that carla rejected: Größe', page.locator('#message'));
+    await see('Warning: this replaces the earlier draft, which was rejected by carla: Größe', page.locator('#message'));
     await lookAtBothSizes('revert-replaced');
     await act('Delete');
   },
@@ -211,7 +215,7 @@ await play({
     const layers = ['config/gate,dev/', 'config/gate,prod/'];
     await post('rollouts', {name: 'gates', target: 'config/gate/', changes: layers.map(layer => ({key: `${layer}port`, value: '8'}))});
     await put('holdfast/instances/gate/d1', JSON.stringify({
-      format: 1, instance: 'gate-d1', id: 'd1', revision: 1, since: new Date(), prefixes: [layers[1], 'config/gate/'], restartRequired: ['port'],
+      format: 1, instance: 'gate-d1', id: 'd1', revision: 1, since: new Date(), prefixes: [layers[1], 'config/gate/'], restart: {}, restartRequired: ['port'],
     }));
     await post('rollouts/gates/start', {});
     await open('rollout/gates');

@@ -1,4 +1,4 @@
-// A step of JourneyIT: orders, which uses the shared layer platform, also gets extras. Its running instance lacks that.
+// A step of JourneyIT: orders, which uses the shared layer platform, also gets extras. Its running instance follows.
 import {become, button, confirm, dialog, lookAtBothSizes, main, open, play, see, signIn} from './visitor.mjs';
 
 const password = process.argv.at(-1);
@@ -13,25 +13,27 @@ await play({
     await dialog.getByLabel('Message (optional)').fill('For the new colours');
     await lookAtBothSizes('shared-layers');
     await confirm('Save');
+    await see('needs the approval', main);
+    await open('setup/config/orders');
     await see('erin has asked for other shared layers: extras, platform', main);
   },
 
-  async 'the approver approves it, and sees the instance that lacks the layer'() {
+  async 'the approver approves it, and the instance gets the layer without a deployment'() {
     await become('avi', password);
     await open('inbox/');
     await see('For the new colours', main);
     await lookAtBothSizes('inbox-list');
-    await main.getByRole('table', {name: 'Lists to approve'}).getByRole('link', {name: 'orders'}).click();
-    await see('Discard the new list', main);
+    await main.getByRole('table', {name: 'Waiting for your approval'}).getByRole('link', {name: /^shared-layers-/}).click();
+    await see('teal', main.locator('.plan'));
+    await see('extras,', main.locator('.diff').last());
     await lookAtBothSizes('waiting-list');
-    await button('Review the new list').click();
-    await see('teal', dialog.locator('.plan'));
+    await button('Approve').click();
     await confirm('Approve');
-    await see('set holdfast.config.shared-layers=extras,platform', main);
-    await open('instances/config/orders');
-    await see('other layers', main);
-    await see('It reads the shared layers platform, but', main);
-    await lookAtBothSizes('other-layers');
+    await button('Start').click();
+    await dialog.getByLabel('Stages', {exact: true}).clear();
+    await confirm('Start');
+    await main.locator('.title').getByText('completed', {exact: true}).waitFor();
+    await lookAtBothSizes('completed-list');
     await open('history-of/config/orders');
     await see('shared layers changed from platform to extras,platform, approved by avi', main);
     await lookAtBothSizes('list-in-history');

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import {setTimeout as pause} from 'node:timers/promises';
 import {faults, seen, startProvider} from './provider.mjs';
 import {
-  DESK, INSECURE_HOST, PHONE, button, call, code, confirm, dialog, link, look, open, page, play, put, see, send, signIn, stored,
+  DESK, INSECURE_HOST, PASSWORD, PHONE, button, call, code, confirm, dialog, link, look, open, page, play, put, see, send, signIn, stored,
   turnUsersOn, type, value,
 } from './visitor.mjs';
 
@@ -17,9 +17,6 @@ const EXPIRED = {lifetime: 1};
 const sso = button('Sign in with SSO');
 const policy = async () => (await send('GET', '/console/')).headers.get('Content-Security-Policy');
 const storage = () => page.evaluate(() => Object.keys(sessionStorage));
-
-let watches = 0;
-page.on('request', request => { watches += request.url().includes('/api/v1/watch') ? 1 : 0; });
 
 async function signInAs(user) {
   await sso.click();
@@ -38,6 +35,8 @@ async function renewal() {
   const first = page.waitForRequest(tokenOf);
   await page.clock.fastForward('00:11');
   const old = tokenOf(await first);
+  // ID tokens that the provider issues within one second are identical.
+  await pause(1000);
   const renewed = page.waitForResponse(response => response.ok() && ![undefined, old].includes(tokenOf(response.request())));
   const refreshed = page.waitForResponse(`${issuer}/token`);
   await page.clock.fastForward('50:00');
@@ -107,7 +106,6 @@ await play({
 
   async 'a watch and an edit outlast renewals'() {
     await see('live', page.getByRole('banner'));
-    const before = watches;
     await link('Edit').click();
     await type('typed before a renewal');
     await renewal();
@@ -123,7 +121,6 @@ await play({
     await saveDraft('typed before a renewal');
     await put(KEY, 'still live');
     await see('still live', value);
-    assert.equal(watches, before);
   },
 
   async 'an edit outlasts a renewal that fails'() {
@@ -144,10 +141,29 @@ await play({
     }
   },
 
-  async 'signing out ends the session at the provider'() {
+  async 'signing out revokes the token, and ends the session at the provider'() {
+    const {token} = await page.evaluate(() => JSON.parse(sessionStorage.getItem('holdfast-sso/console/')));
+    const statuses = () => Promise.all([url, proxy].map(async base => (await fetch(`${base}/api/v1/rights`, {headers: {Authorization: token}})).status));
+    assert.deepEqual(await statuses(), [200, 200]);
     await signOut('Sign out oidc:ann');
+    assert.deepEqual(await statuses(), [401, 401]);
     assert.deepEqual(await storage(), []);
     assert.ok(seen.includes('revocation'));
+  },
+
+  async 'another user who returns from the provider does not get the parked edit'() {
+    await open(PAGE);
+    await signIn('root');
+    await link('Edit').click();
+    await type('typed by root');
+    await call('auth/user/changepw', {name: 'root', password: PASSWORD});
+    await signInAs('ann');
+    await button('Sign out oidc:ann').waitFor();
+    await open(PAGE);
+    await link('Edit').click();
+    await see('typed before', code);
+    assert.doesNotMatch(await page.content(), /typed by root/);
+    await signOut('Sign out oidc:ann');
   },
 
   async 'a user without a role is told so'() {

@@ -43,6 +43,7 @@ async function addUser(name, role) {
   await dialog.getByLabel('Password').fill(PASSWORD);
   await confirm('Add user');
   await button(`Roles of ${name}`).click();
+  await dialog.getByLabel('Filter roles').fill(role);
   await dialog.getByLabel(role, {exact: true}).check();
   await confirm('Save');
 }
@@ -195,6 +196,8 @@ await play({
     await link('Profiles').click();
     await page.getByLabel('Select hosts[1]').check();
     await page.getByLabel('Select hosts[3]').and(page.locator(':checked')).waitFor();
+    await page.getByLabel('Promote from').selectOption('dev');
+    await page.getByLabel('To', {exact: true}).selectOption('test');
     await lookAtBothSizes('team-profiles');
     await button('Review changes').click();
     await confirm('Promote');

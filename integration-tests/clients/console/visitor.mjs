@@ -40,6 +40,13 @@ export const textbox = name => page.getByRole('textbox', {name, exact: true});
 export const see = (text, within = page) => within.getByText(text).first().waitFor();
 export const open = (hash = '') => page.goto(`${url}/console${hash && `/#/${hash}`}`);
 
+/** Opens another page, and waits until the controls of the previous one are gone. */
+export async function turnTo(hash) {
+  const previous = await page.waitForFunction(() => document.querySelector('main:has(h1)')?.firstChild);
+  await open(hash);
+  await page.waitForFunction(content => !content.isConnected, previous);
+}
+
 /** The lines that the code editor shows. */
 export const code = page.locator('.CodeMirror-code');
 

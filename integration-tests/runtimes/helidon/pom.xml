@@ -12,7 +12,7 @@
   <packaging>pom</packaging>
 
   <properties>
-    <helidon.version>4.3.0</helidon.version>
+    <helidon.version>4.4.0</helidon.version>
   </properties>
 
   <dependencies>
@@ -42,7 +42,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>package</phase>

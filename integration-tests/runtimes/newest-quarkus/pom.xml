@@ -12,7 +12,7 @@
   <name>The portable application on the newest Quarkus</name>
 
   <properties>
-    <newest.quarkus.version>3.40.2</newest.quarkus.version>
+    <newest.quarkus.version>4.0.2.1</newest.quarkus.version>
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -58,7 +58,7 @@
     <dependency>
       <groupId>org.eclipse.microprofile.health</groupId>
       <artifactId>microprofile-health-api</artifactId>
-      <version>4.0.1</version>
+      <version>4.0.2</version>
     </dependency>
     <dependency>
       <groupId>io.smallrye</groupId>
@@ -90,7 +90,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <!-- The portable application, its part for SmallRye Config, and what this module adds. -->
           <compileSourceRoots>

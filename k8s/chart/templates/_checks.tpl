@@ -90,7 +90,7 @@ member's volume. */ -}}
   {{- $claim := (first .spec.volumeClaimTemplates).spec }}
   {{- $size := $claim.resources.requests.storage }}
   {{- if or (ne (include "holdfast.bytes" $size) (include "holdfast.bytes" $.Values.storage.size)) (ne (get $claim "storageClassName") (default "" $.Values.storage.className)) }}
-    {{- fail (printf "Kubernetes cannot change the storage of a StatefulSet: keep storage.size=%s and storage.className=%q, or follow 'Expanding the volumes' in docs/operations/kubernetes.md" $size (get $claim "storageClassName")) }}
+    {{- fail (printf "Kubernetes cannot change the storage of a StatefulSet: keep storage.size=%s and storage.className=%q, or follow 'Expanding the volumes' in docs/operate/kubernetes.md" $size (get $claim "storageClassName")) }}
   {{- end }}
   {{- if not (has "encryption-key-file" $confirmed) }}{{ include "holdfast.checkKeys" (list $ . (get $before "encryption-key-file")) }}{{ end }}
 {{- else }}

@@ -91,7 +91,7 @@ token-file: /etc/holdfast/kubernetes/token
 {{- $issuers := get $flags "oidc-issuers" | default "[]" | fromYamlArray }}
 {{- $hasOwn := false }}
 {{- range $issuers }}
-{{- if not (kindIs "map" .) }}{{ fail "flags.oidc-issuers must be a list of mappings; see docs/security/sso.md" }}{{ end }}
+{{- if not (kindIs "map" .) }}{{ fail "flags.oidc-issuers must be a list of mappings; see docs/operate/sso.md" }}{{ end }}
 {{- $hasOwn = or $hasOwn (eq (get . "username-prefix") "k8s:") }}
 {{- end }}
 {{- if not $hasOwn }}{{ $_ := set $flags "oidc-issuers" (include "holdfast.clusterIssuer" . | fromYaml | append $issuers | toJson) }}{{ end }}

@@ -118,7 +118,7 @@ flags.{{ $flag }} is not on a persistent volume, so its files are lost with the 
 {{- end }}
 {{- $login := or (get $flags "archive-s3-credentials-file") (get $flags "archive-s3-web-identity-token-file") }}
 {{- if and $s3 (not (and $login (get $flags "archive-s3-endpoint"))) (not (contains "ETCD_ARCHIVE_S3_" (toJson .Values.extraEnv))) }}
-a bucket needs flags.archive-s3-endpoint, and backups.s3Secret or the flags for credentials: see 'Backing up to S3' in docs/operations/kubernetes.md
+a bucket needs flags.archive-s3-endpoint, and backups.s3Secret or the flags for credentials: see 'Backing up to S3' in docs/operate/kubernetes.md
 {{- end }}
 {{- range $name, $value := pick (ternary .Values.backups dict (kindIs "map" .Values.backups)) "className" "existingClaim" "s3Secret" "s3CaSecret" }}
   {{- if and $value (not $production) }}

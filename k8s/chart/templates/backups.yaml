@@ -14,7 +14,7 @@
 {{- if dig "metadata" "annotations" "helm.sh/hook" "" $existing }}
 {{- $size := $existing.spec.resources.requests.storage }}
 {{- if gt (include "holdfast.bytes" .Values.backups.size | int64) (include "holdfast.bytes" $size | int64) }}
-{{- fail (printf "the claim %s has %s, and Helm does not change it: follow 'Expanding the volumes' in docs/operations/kubernetes.md" $claim $size) }}
+{{- fail (printf "the claim %s has %s, and Helm does not change it: follow 'Expanding the volumes' in docs/operate/kubernetes.md" $claim $size) }}
 {{- end }}
 {{- else }}
 apiVersion: v1

@@ -1,4 +1,4 @@
-# promtool test rules monitoring/alerts-test.yaml: what each alert is for makes it fire, and a member that is well makes none.
+# promtool test rules src/main/monitoring/alerts-test.yaml: what each alert is for makes it fire, and a member that is well makes none.
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
 

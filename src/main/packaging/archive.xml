@@ -14,7 +14,7 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
-      <source>${project.basedir}/../server/target/licenses/THIRD-PARTY.txt</source>
+      <source>${project.basedir}/../../../server/app/target/licenses/THIRD-PARTY.txt</source>
       <outputDirectory/>
       <fileMode>0644</fileMode>
     </file>
@@ -27,7 +27,7 @@
   </files>
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${project.basedir}/../../..</directory>
       <outputDirectory/>
       <includes>
         <include>holdfast</include>
@@ -36,7 +36,7 @@
       <fileMode>0755</fileMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/..</directory>
+      <directory>${project.basedir}/../../..</directory>
       <outputDirectory/>
       <includes>
         <include>holdfast.cmd</include>
@@ -46,7 +46,6 @@
         <include>mvnw.cmd</include>
         <include>.mvn/wrapper/*</include>
         <include>docs/**</include>
-        <include>monitoring/*</include>
         <include>k8s/base/**</include>
         <include>k8s/development/**</include>
         <include>k8s/example/**</include>
@@ -58,6 +57,12 @@
         <include>examples/*/pom.xml</include>
         <include>examples/*/src/**</include>
       </includes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../monitoring</directory>
+      <outputDirectory>monitoring</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -77,7 +82,7 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../server/src/main/launcher</directory>
+      <directory>${project.basedir}/../../../server/app/src/main/launcher</directory>
       <outputDirectory>launcher</outputDirectory>
       <excludes>
         <exclude>build.sh</exclude>
@@ -86,8 +91,14 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <directory>${project.basedir}/../server/target/quarkus-app</directory>
+      <directory>${project.basedir}/../../../server/app/target/quarkus-app</directory>
       <outputDirectory>app</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/demo</directory>
+      <outputDirectory>demo</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -7,13 +7,15 @@
   <property name="control" location="${project.build.directory}/control"/>
 
   <target name="deb">
-    <copy todir="${program}/app"><fileset dir="../server/target/quarkus-app"/></copy>
-    <copy todir="${program}/launcher"><fileset dir="../server/src/main/launcher" excludes="build.sh"/></copy>
+    <copy todir="${program}/app"><fileset dir="../../../server/app/target/quarkus-app"/></copy>
+    <copy todir="${program}/demo"><fileset dir="${project.build.directory}/demo"/></copy>
+    <copy todir="${program}/launcher"><fileset dir="../../../server/app/src/main/launcher" excludes="build.sh"/></copy>
     <copy todir="${program}/launcher" file="${project.build.directory}/package.sh"/>
     <copy todir="${program}/libraries"><fileset dir="libraries/target/libraries"/></copy>
     <copy todir="${program}">
-      <fileset dir=".." includes="LICENSE,CHANGELOG.md,SECURITY.md,.mvn/wrapper/*,docs/**,monitoring/*,k8s/**"/>
-      <fileset dir=".." includes="examples/*/README.md,examples/*/pom.xml,examples/*/src/**"/>
+      <fileset dir="../../.." includes="LICENSE,CHANGELOG.md,SECURITY.md,.mvn/wrapper/*,docs/**,k8s/**"/>
+      <fileset dir=".." includes="monitoring/*"/>
+      <fileset dir="../../.." includes="examples/*/README.md,examples/*/pom.xml,examples/*/src/**"/>
     </copy>
     <mkdir dir="${program}/prepared"/>
     <copy todir="${tree}/usr/lib/systemd/system" file="holdfast.service"/>
@@ -22,8 +24,8 @@
       <fileset dir="." includes="copyright,README.txt"/>
       <fileset dir="${project.build.directory}" includes="sbom.cdx.json"/>
     </copy>
-    <copy todir="${documents}" file="../server/target/licenses/THIRD-PARTY.txt"/>
-    <gzip src="../CHANGELOG.md" destfile="${documents}/NEWS.gz"/>
+    <copy todir="${documents}" file="../../../server/app/target/licenses/THIRD-PARTY.txt"/>
+    <gzip src="../../../CHANGELOG.md" destfile="${documents}/NEWS.gz"/>
     <!-- Ant takes the time from SOURCE_DATE_EPOCH. -->
     <tstamp><format property="date" pattern="EEE, dd MMM yyyy HH:mm:ss Z" locale="en" timezone="UTC"/></tstamp>
     <echo file="${project.build.directory}/changelog" encoding="UTF-8">holdfast (${holdfast.deb.version}) unstable; urgency=medium

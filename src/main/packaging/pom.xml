@@ -7,15 +7,16 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
-  <!-- Not part of the ordinary build. packaging/build runs single executions, or all of them in a release. -->
+  <!-- Not part of the ordinary build. src/main/packaging/build runs single executions, or all of them in a release. -->
   <artifactId>holdfast-distribution</artifactId>
   <packaging>pom</packaging>
   <name>Holdfast distribution</name>
 
   <properties>
-    <!-- packaging/build gives each run an empty directory. -->
+    <!-- src/main/packaging/build gives each run an empty directory. -->
     <holdfast.packaging.directory>${project.basedir}/target</holdfast.packaging.directory>
     <holdfast.url/>
   </properties>
@@ -26,7 +27,6 @@
     <plugins>
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <!-- The Ant of 3.1.0 overflows when it reads SOURCE_DATE_EPOCH. -->
         <version>3.2.0</version>
         <executions>
           <execution>
@@ -39,8 +39,15 @@
               <target>
                 <exec executable="sh" output="${project.build.directory}/package.sh" logError="true" failonerror="true">
                   <arg file="describe-app"/>
-                  <arg file="../server/target/quarkus-app"/>
+                  <arg file="../../../server/app/target/quarkus-app"/>
                 </exec>
+                <!-- "holdfast demo" takes the other libraries from the server. -->
+                <copy todir="${project.build.directory}/demo">
+                  <fileset dir="../../../integration-tests/demo/target/quarkus-app" excludes="lib/**"/>
+                  <fileset dir="../../../integration-tests/demo/target/quarkus-app" includes="lib/**">
+                    <present present="srconly" targetdir="../../../server/app/target/quarkus-app"/>
+                  </fileset>
+                </copy>
               </target>
             </configuration>
           </execution>
@@ -107,7 +114,7 @@
       <plugin>
         <groupId>org.vafer</groupId>
         <artifactId>jdeb</artifactId>
-        <version>1.14</version>
+        <version>1.15</version>
         <executions>
           <execution>
             <id>deb</id>
@@ -127,7 +134,7 @@
                 </data>
                 <data>
                   <type>file</type>
-                  <src>${project.basedir}/../holdfast</src>
+                  <src>${project.basedir}/../../../holdfast</src>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/holdfast</prefix>
@@ -136,7 +143,7 @@
                 </data>
                 <data>
                   <type>file</type>
-                  <src>${project.basedir}/../mvnw</src>
+                  <src>${project.basedir}/../../../mvnw</src>
                   <mapper>
                     <type>perm</type>
                     <prefix>/usr/share/holdfast</prefix>

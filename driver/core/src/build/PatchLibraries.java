@@ -11,15 +11,20 @@ import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.InsnList;
 import org.objectweb.asm.tree.InsnNode;
+import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.TypeInsnNode;
 
 /**
- * Disables three features of the relocated libraries in a jar, for which they have no option. Fails
+ * Disables four features of the relocated libraries in a jar, for which they have no option. Fails
  * if a new version of a library no longer has one of the calls.
  */
 final class PatchLibraries {
+  private static final String SSL_CONTEXT = "javax/net/ssl/SSLContext";
+
   private PatchLibraries() {}
 
   public static void main(String[] arguments) throws IOException {
@@ -41,7 +46,43 @@ final class PatchLibraries {
       // most of them. The text would also contain passwords and values.
       removeToString(jar, "protobuf/AbstractMessage");
       removeToString(jar, "protobuf/AbstractMessage$Builder");
+      skipTrustStore(jar, "okhttp/internal/Platform");
     }
+  }
+
+  /**
+   * Keeps gRPC from parsing all certificates of the JVM's trust store just to find out whether the
+   * JDK supports ALPN. No connection uses the two contexts that it creates for that. The default
+   * context becomes a new one, and the other gets no trust managers.
+   */
+  private static void skipTrustStore(FileSystem jar, String type) throws IOException {
+    Path file = find(jar, type);
+    ClassNode node = read(file);
+    int found = 0;
+    for (MethodNode method : node.methods) {
+      InsnList code = method.instructions;
+      for (AbstractInsnNode instruction : code.toArray()) {
+        if (instruction instanceof MethodInsnNode call && call.owner.equals(SSL_CONTEXT)) {
+          if (call.name.equals("getDefault")) {
+            code.insertBefore(call, new LdcInsnNode("TLS"));
+            call.name = "getInstance";
+            call.desc = "(Ljava/lang/String;)L" + SSL_CONTEXT + ";";
+            found++;
+          } else if (call.name.equals("init")) {
+            // The last two arguments are the trust managers and the source of randomness.
+            code.insertBefore(call, new InsnNode(Opcodes.POP2));
+            code.insertBefore(call, new InsnNode(Opcodes.ICONST_0));
+            code.insertBefore(call, new TypeInsnNode(Opcodes.ANEWARRAY, "javax/net/ssl/TrustManager"));
+            code.insertBefore(call, new InsnNode(Opcodes.ACONST_NULL));
+            found++;
+          }
+        }
+      }
+    }
+    if (found != 2) {
+      throw new IllegalStateException(file + " creates other contexts; update this patch");
+    }
+    write(node, file);
   }
 
   /** Replaces each call of a method in one class by instructions that leave a constant. */

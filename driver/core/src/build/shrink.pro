@@ -29,9 +29,11 @@
 -dontwarn javax.annotation.**,org.jspecify.**,org.jetbrains.annotations.**,org.codehaus.mojo.**
 -dontwarn io.holdfast.*.shaded.google.errorprone.**,io.holdfast.*.shaded.google.j2objc.**
 -dontwarn io.holdfast.*.shaded.google.rpc.**
--dontwarn com.squareup.okhttp.**,java.sql.**,java.beans.**
+-dontwarn com.squareup.okhttp.**,java.sql.**,javax.sql.**,java.beans.**
 -dontwarn com.fasterxml.jackson.**,jakarta.**,io.micrometer.**,io.opentelemetry.**
+-dontwarn io.agroal.**,io.holdfast.config.inject.AgroalPool*
 -dontwarn io.quarkus.**,io.smallrye.**,org.jboss.msc.**,org.eclipse.microprofile.**
+-dontwarn ch.qos.logback.**,org.apache.logging.log4j.**,org.slf4j.**
 -dontwarn org.springframework.**,org.apache.commons.logging.**,io.holdfast.spring.internal.**,io.holdfast.spring.*
 # Its methods take whatever they are given, which no declaration shows.
 -dontwarn java.lang.invoke.*Handle

@@ -15,7 +15,7 @@
   <properties>
     <tested.boot>${spring-boot-3.version}</tested.boot>
     <tested.cloud>4.3.3</tested.cloud>
-    <tested.train>2025.0.3</tested.train>
+    <tested.train>2025.0.0</tested.train>
     <tested.config>4.3.1</tested.config>
     <!-- The whole suite runs on Boot 4. -Dtests.slow=process runs it here too. -->
     <tests.slow>contract</tests.slow>

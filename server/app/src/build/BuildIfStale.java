@@ -18,9 +18,9 @@ final class BuildIfStale {
     Path root = Path.of(arguments[0]).normalize();
     boolean demo = arguments[1].equals("demo");
     String modules =
-        "api,formats,driver,common,raft,store,support,cli,server"
-            + (demo ? ",config-core,config-source,integration-tests/demo" : "");
-    Path target = Files.createDirectories(root.resolve("server/target"));
+        "driver/api,config-source/formats,driver/core,server/common,server/raft,server/store,server/support,server/cli,server/member,server/configuration,server/app"
+            + (demo ? ",config-source/core,config-source/microprofile,integration-tests/demo" : "");
+    Path target = Files.createDirectories(root.resolve("server/app/target"));
     Path stamp = target.resolve(demo ? "demo.stamp" : "holdfast.stamp");
     try (FileChannel lock =
         FileChannel.open(

@@ -7,7 +7,7 @@
     <groupId>io.holdfast</groupId>
     <artifactId>holdfast-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../../pom.xml</relativePath>
   </parent>
 
   <artifactId>holdfast-libraries</artifactId>
@@ -21,7 +21,7 @@
     <holdfast.relocated.skip>false</holdfast.relocated.skip>
   </properties>
 
-  <!-- So that "-pl packaging/libraries -am" builds everything that collect.xml names. -->
+  <!-- So that "-pl src/main/packaging/libraries -am" builds everything that collect.xml names. -->
   <dependencies>
     <dependency>
       <groupId>io.holdfast</groupId>

@@ -174,7 +174,7 @@ final class CollectLicenses {
             + what
             + "; add it to "
             + table
-            + " in packaging/licenses/CollectLicenses.java");
+            + " in src/main/packaging/licenses/CollectLicenses.java");
   }
 
   private static String standardText(String identifier) throws IOException {

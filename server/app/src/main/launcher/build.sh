@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154
 # Sourced by the launcher in a source tree: builds Holdfast on first use and when the sources have changed.
 
+server_modules="driver/api config-source/formats driver/core server/common server/raft server/store server/support server/cli server/member server/configuration server/app"
 stamp="$target/holdfast.stamp"
 demo="$root/integration-tests/demo"
 demo_jar="$demo/target/quarkus-app/quarkus-run.jar"
@@ -9,11 +10,11 @@ demo_stamp="$target/demo.stamp"
 # Whether anything that goes into what is asked for is newer than its last build. Directories count
 # too: their time changes when a file in them is removed.
 is_stale() {
-  newest_build=$stamp modules="api formats driver common raft store support cli server"
+  newest_build=$stamp modules=$server_modules
   [ -f "$app/quarkus-run.jar" ] || return 0
   if [ "$command" = demo ]; then
     [ -f "$demo_jar" ] || return 0
-    newest_build=$demo_stamp modules="$modules config-core config-source integration-tests/demo"
+    newest_build=$demo_stamp modules="$modules config-source/core config-source/microprofile integration-tests/demo"
   fi
   [ "${HOLDFAST_BUILD:-}" != never ] || return 1
   [ -f "$newest_build" ] || return 0
@@ -36,12 +37,12 @@ build() {
   : > "$stamp.next"
   # Formatting, tests and the relocated jar are the business of ./mvnw verify.
   if [ "$command" = demo ]; then
-    modules=api,formats,driver,config-core,config-source,common,raft,store,support,cli,server,integration-tests/harness,integration-tests/demo
+    modules="$server_modules config-source/core config-source/microprofile integration-tests/harness integration-tests/demo"
     tests=-DskipTests
   else
-    modules=api,formats,driver,common,raft,store,support,cli,server tests=-Dmaven.test.skip=true
+    modules=$server_modules tests=-Dmaven.test.skip=true
   fi
-  if ! (cd "$root" && JAVA_HOME=$java_home ./mvnw -B -ntp -pl "$modules" "$tests" \
+  if ! (cd "$root" && JAVA_HOME=$java_home ./mvnw -B -ntp -pl "$(echo "$modules" | tr ' ' ,)" "$tests" \
       -Dholdfast.relocated.skip=true package) >"$log" 2>&1; then
     grep '^\[ERROR\]' "$log" | head -n 8 >&2 || true
     fail "the build failed; see the full log in $log"

@@ -40,6 +40,8 @@ expected_archive_option=-Dholdfast.class-cache
 
 # The member resizes the young generation between 8 MiB under light load and 88 MiB under heavy load (ADR 50).
 server_options="-Xms20m -XX:NewSize=8m -XX:MaxNewSize=88m -XX:NewRatio=2 -XX:-ShrinkHeapInSteps"
+# By default, the JVM runs a full GC whenever the loaded classes have grown by two thirds. A member unloads hardly any.
+server_options="$server_options -XX:MetaspaceSize=128m"
 # Returns the memory that the JIT compilers have freed to the operating system. Outside Linux, the JVM would warn.
 [ "$java_major" -lt 22 ] || [ ! -d /proc/self ] || server_options="$server_options -XX:TrimNativeHeapInterval=15000"
 # Log entries and store pages survive only a few GCs. Larger survivor spaces halve the growth of the old generation.
@@ -64,7 +66,7 @@ if [ "$java_major" -eq 25 ]; then
   server_options="$server_options -XX:Tier4MinInvocationThreshold=1800 -XX:Tier4CompileThreshold=45000 -XX:Tier4BackEdgeThreshold=120000"
 fi
 # Only C2 uses the CPU's instructions for AES-GCM and SHA-256, which are up to 100 times faster, and a value of any size is a few
-# calls. These methods are therefore compiled at once, whatever the thresholds are (ADR 74).
+# calls. These methods are therefore compiled at once, whatever the thresholds are (ADR 58).
 crypto_options=-XX:CompileCommand=quiet
 for crypto_method in com.sun.crypto.provider.GaloisCounterMode::implGCMCrypt com.sun.crypto.provider.GHASH::update \
     com.sun.crypto.provider.CounterMode::crypt sun.security.provider.DigestBase::implCompressMultiBlock; do
@@ -78,7 +80,12 @@ huge_pages_option=-XX:+UseTransparentHugePages
 client_options="-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData"
 # Each saves about 10 ms: reflection without generated method handles, and a cache at the address that it was created for.
 client_options="$client_options -Djdk.reflect.useNativeAccessorOnly=true -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0"
-client_tls_options="-XX:TieredStopAtLevel=4 $crypto_options"
+# With TLS, C2 is only for bulk data: a handshake stays below twenty times its thresholds, and it needs no profiles (ADR 58).
+client_tls_options="-XX:TieredStopAtLevel=4 $crypto_options -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000"
+client_tls_options="$client_tls_options -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000"
+for profiled in Calls VirtualCalls InlinedCalls Branches Checkcasts; do
+  client_tls_options="$client_tls_options -XX:-C1Profile$profiled"
+done
 # Most commands run from one jar, which is created with the class caches (ADR 57). It has no JBoss Log Manager, and logs nothing.
 client_jar=$target/client$build_suffix.jar
 client_jar_options="-Djava.util.logging.manager=java.util.logging.LogManager -Djava.util.logging.config.file=/dev/null"

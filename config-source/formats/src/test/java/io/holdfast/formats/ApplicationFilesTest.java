@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportOptions.Names;
+import io.holdfast.formats.importing.ImportPlan;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.InvalidFileException;
@@ -123,7 +124,6 @@ class ApplicationFilesTest {
     Map<String, String> asDocument = document.seen("dev");
     asDocument.keySet().removeIf(Section::isCondition);
     assertEquals(dev, asDocument);
-    assertEquals("9090", document.winners("dev").get("\"server.port\"").property().value());
     assertEquals(
         Map.of("shop/a", "1", "shop,dev/a", "2"),
         new Keys().importing("a.properties", "a=1\n#---\nspring.profiles=dev\na=2\n").texts());
@@ -154,6 +154,44 @@ class ApplicationFilesTest {
     assertEquals(Map.of("shop/kept", "1", "shop,dev/a", "1"), keys.texts());
     keys.importing(new ImportOptions("application-eu.yaml").withProfile(""), "b: 1");
     assertEquals("1", keys.texts().get("shop/b"));
+  }
+
+  @Test
+  void sectionsGoToTheirLayersWhenTheTargetIsAProfile() {
+    String file =
+        "a=1\nb=1\nl[0]=x\nl[1]=y\n%prod.b=2\n%prod.l[0]=p\n%staging.b=3\n%staging,prod.c=4";
+    Keys keys = new Keys().put("config/shop,prod/%prod.b", "stale").put("config/shop/a", "0");
+    intoProd(keys, new ImportOptions("application.properties"), file);
+    assertEquals(
+        "{shop,prod/a=1, shop,prod/b=2, shop,prod/c=4, shop,prod/l[0]=p, shop,staging/b=3,"
+            + " shop,staging/c=4, shop/a=0}",
+        keys.texts().toString());
+    assertTrue(keys.notes().contains("import into config/shop/"), keys.notes());
+  }
+
+  @Test
+  void theTargetsSectionReplacesAnotherSpelling() {
+    String file = "maxSize: 1\n---\nspring.config.activate.on-profile: prod\nmax-size: 2\n";
+    Keys keys = intoProd(new Keys(), new ImportOptions("application.yaml"), file);
+    assertEquals(Map.of("shop,prod/max-size", "2"), keys.texts());
+  }
+
+  @Test
+  void aSectionInAProfilesFileNeedsBothProfiles() {
+    Keys keys = intoProd(new Keys(), new ImportOptions("application-prod.properties"), "%eu.a=1");
+    assertEquals(Map.of("shop,prod/%eu.a", "1"), keys.texts());
+  }
+
+  @Test
+  void anotherProfilesSectionDoesNotFallBackToTheTargetsLayer() {
+    byte[] file = "%staging.a=1".getBytes(StandardCharsets.UTF_8);
+    ImportPlan plan = new ImportPlan(file, "config/shop,prod/", new ImportOptions("a.properties"));
+    assertFalse(plan.inlineProfiles("staging is not readable"));
+    assertEquals(List.of("config/shop,prod/", "config/shop,staging/"), plan.folders());
+  }
+
+  private static Keys intoProd(Keys keys, ImportOptions options, String file) {
+    return keys.importing("config/shop,prod/", options, file.getBytes(StandardCharsets.UTF_8));
   }
 
   @Test
@@ -213,12 +251,12 @@ class ApplicationFilesTest {
   }
 
   @Test
-  void namesOfEarlierReleasesCanStillBeLookedUp() {
+  void aNullNameAndAnEscapedSlashGiveOneNameEach() {
     Keys keys =
         new Keys().put("config/shop/a.yaml", "cors: {~: true}").put("config/shop/p/\\/a", "1");
     assertEquals(Map.of("cors", "true", "p./a", "1"), keys.seen());
-    assertEquals("true", keys.winners().get("cors.null").property().value());
-    assertEquals("1", keys.winners().get("p.\\/a").property().value());
+    assertFalse(keys.winners().containsKey("cors.null"));
+    assertFalse(keys.winners().containsKey("p.\\/a"));
   }
 
   @Test
@@ -233,14 +271,28 @@ class ApplicationFilesTest {
   @ValueSource(
       strings = {
         "{\n\"port\": 80 // usual\n, \"url\": \"a // b\"}",
-        "{/* the\nport */ \"port\": 80, \"url\": \"a // b\"}",
-        "{port: 80 // usual\n, url: 'a // b',}"
+        "{/* the\nport */ \"port\": 80, \"url\": \"a // b\"}"
       })
   void commentsInJsonAreNoPartOfAValue(String text) {
     Keys keys = new Keys().importing("a.json", text);
     assertEquals(Map.of("port", "80", "url", "a // b"), keys.seen());
     assertTrue(keys.notes().contains("comments in JSON are ignored"), keys.notes());
     assertEquals(keys.seen(), new Keys().put("config/shop/a.json", text).seen());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{port: 80 // usual\n, url: 'a // b'}",
+        "{\"port\": 80,\t\"url\": \"a \\/\\/ b\",}"
+      })
+  void jsonThatIsOnlyValidAsYamlIsRefusedUnlessItIsStored(String text) {
+    String refusal =
+        assertThrows(InvalidFileException.class, () -> new Keys().importing("a.json", text))
+            .getMessage();
+    assertTrue(refusal.matches("line 1, column \\d+: invalid JSON: .*"), refusal);
+    assertEquals(
+        Map.of("port", "80", "url", "a // b"), new Keys().put("config/shop/a.json", text).seen());
   }
 
   @Test

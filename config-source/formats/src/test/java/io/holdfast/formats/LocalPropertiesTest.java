@@ -29,7 +29,7 @@ class LocalPropertiesTest {
   }
 
   @Test
-  void aQuarkusFileIsStoredAndWhatCannotMoveIsNamed() {
+  void whatTheStoreCannotChangeIsLeftOutAndNamed() {
     Keys keys =
         new Keys()
             .importing(
@@ -50,16 +50,18 @@ class LocalPropertiesTest {
         """);
     String notes = keys.notes();
     assertEquals(
-        "quarkus.resteasy.path, base, %prod.quarkus.datasource.\"a.b\".db-kind, quarkus.hibernate-orm.packages",
-        named(notes, "fixes these at build time"));
+        "quarkus.resteasy.path, %prod.quarkus.datasource.\"a.b\".db-kind, quarkus.hibernate-orm.packages,"
+            + " quarkus.config.locations, holdfast.config.application, %prod.holdfast.config.url",
+        named(notes, "left out"));
+    assertEquals("base", named(notes, "fixes these at build time"));
     assertEquals("quarkus.acme.mode", named(notes, "may fix"));
-    assertEquals(
-        "quarkus.config.locations, holdfast.config.application, %prod.holdfast.config.url",
-        named(notes, "before the store"));
     assertEquals("%dev,test.greeting", named(notes, "test profile"));
     assertTrue(notes.contains("keep the application's files as defaults"), notes);
     assertFalse(notes.contains("hunter"), notes);
-    assertEquals("${base}", keys.texts().get("shop/quarkus.resteasy.path"));
+    assertEquals(
+        "[shop,dev/greeting, shop,test/greeting, shop/base, shop/quarkus.acme.mode, shop/quarkus.datasource.jdbc.url,"
+            + " shop/quarkus.hibernate-orm.log.sql, shop/quarkus.http.port]",
+        keys.texts().keySet().toString());
   }
 
   @Test
@@ -73,7 +75,7 @@ class LocalPropertiesTest {
             new Keys()
                 .importing(new ImportOptions("application.yaml").withDocument(true), yaml)
                 .notes())) {
-      assertEquals("quarkus.http.root-path", named(notes, "build time"), notes);
+      assertEquals("quarkus.http.root-path", named(notes, "own file: "), notes);
     }
     assertEquals(
         "db.url", named(notes("application-test.properties", "db.url=h2"), "test profile"));
@@ -93,8 +95,8 @@ class LocalPropertiesTest {
         spring.config.activate.on-profile=test
         db.url=h2
         """);
-    assertEquals(
-        "spring.application.name, holdfast.config.report", named(notes, "before the store"));
+    assertEquals("spring.application.name", named(notes, "before the store"));
+    assertEquals("holdfast.config.report", named(notes, "left out"));
     assertTrue(notes.contains("keep spring.config.import in"), notes);
     assertEquals("db.url", named(notes, "test profile"));
   }

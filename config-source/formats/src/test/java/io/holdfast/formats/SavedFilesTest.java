@@ -91,6 +91,21 @@ class SavedFilesTest {
     assertEquals("5 €", imported(named, windows).seen().get("price"));
   }
 
+  /** Windows PowerShell's {@code >>} appends UTF-16 to any file. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a.properties", ".env"})
+  void zeroBytesNeverBecomePartOfAName(String name) {
+    byte[] appended = "a=1\nb\0=\0c\0\r\0\n\0".getBytes(StandardCharsets.UTF_8);
+    byte[] utf32 = "\ufeffa=1\n".getBytes(Charset.forName("UTF-32LE"));
+    for (byte[] saved : List.of(appended, utf32)) {
+      String refusal =
+          assertThrows(InvalidFileException.class, () -> imported(new ImportOptions(name), saved))
+              .getMessage();
+      assertTrue(refusal.matches("line \\d, column \\d: a zero byte.*save it as UTF-8"), refusal);
+    }
+    assertEquals("1", stored("a.properties", appended).seen().get("a"));
+  }
+
   private static Keys imported(ImportOptions options, byte[] saved) {
     return new Keys().importing(Keys.SHOP, options, saved);
   }

@@ -41,17 +41,21 @@ final class ChangeEvidence implements EvidenceSource {
    * A property affected by a change, with the facts that stay the same until its next change.
    *
    * @param since the sequence number of the change that set its value; 0 for the value at startup
-   * @param derived whether it changed only because its expression refers to a changed property
+   * @param causes the changed properties that its expression refers to, if only they change it
    * @param optional whether the property is left out of the status report unless something reads it
    * @param override the higher-priority source or key that overrides the property
    */
   private record Subject(
       String name,
       long since,
-      boolean derived,
+      Set<String> causes,
       boolean removed,
       boolean optional,
-      Optional<String> override) {}
+      Optional<String> override) {
+    boolean derived() {
+      return !causes.isEmpty();
+    }
+  }
 
   /** A change made outside a rollout. It is examined lazily, when its state is first requested. */
   private static final class Recent {
@@ -134,10 +138,17 @@ final class ChangeEvidence implements EvidenceSource {
         .map(source -> name -> factsOf(source, storedSubject(source, name)).decide(store.listed));
   }
 
+  @Override
+  public Set<String> readOnce() {
+    return source()
+        .map(one -> new RestartForecast(one).names(name -> override(one, name).isPresent()))
+        .orElse(Set.of());
+  }
+
   private Subject storedSubject(HoldfastConfigSource source, String name) {
     Recent change = lastChanges.get(name);
     long since = change == null ? reads.changedAt(name) : subjectOf(source, name, change).since;
-    return new Subject(name, since, false, false, false, override(source, name));
+    return new Subject(name, since, Set.of(), false, false, override(source, name));
   }
 
   @Override
@@ -234,7 +245,7 @@ final class ChangeEvidence implements EvidenceSource {
           subjects.put(
               name,
               new Subject(
-                  name, one.since, false, one.removed, alias, one.override.or(() -> layer)));
+                  name, one.since, Set.of(), one.removed, alias, one.override.or(() -> layer)));
         });
     Config config = source.readers().config();
     Set<String> names = present.listedNames();
@@ -257,7 +268,7 @@ final class ChangeEvidence implements EvidenceSource {
     return new Subject(
         name,
         same ? 0 : reads.changedAt(name),
-        false,
+        Set.of(),
         present.property(name).isEmpty(),
         ProfileNames.isMarked(name) || !(present.isListed(name) || before.isListed(name)),
         override(source, name));
@@ -276,8 +287,9 @@ final class ChangeEvidence implements EvidenceSource {
     }
     PropertyLookups<Optional<String>> lookup =
         PropertyLookups.during(() -> text(source, name, present));
-    OptionalLong since =
-        lookup.names().stream().filter(changed::contains).mapToLong(reads::changedAt).max();
+    Set<String> causes = new HashSet<>(lookup.names());
+    causes.retainAll(changed);
+    OptionalLong since = causes.stream().mapToLong(reads::changedAt).max();
     if (since.isEmpty() || lookup.result().equals(text(source, name, present.stored()))) {
       return Optional.empty();
     }
@@ -285,7 +297,8 @@ final class ChangeEvidence implements EvidenceSource {
     // so they are not recorded, and the property would wrongly be reported as unread. This flag
     // prevents that: the property is then reported only if something is known to read it.
     boolean hidden = override(source, name).isPresent();
-    return Optional.of(new Subject(name, since.getAsLong(), true, false, hidden, Optional.empty()));
+    return Optional.of(
+        new Subject(name, since.getAsLong(), causes, false, hidden, Optional.empty()));
   }
 
   private Optional<String> text(HoldfastConfigSource source, String name, ConfigSnapshot snapshot) {
@@ -326,7 +339,7 @@ final class ChangeEvidence implements EvidenceSource {
 
   /** Returns the state of a property, or empty if the property need not be reported. */
   private Optional<Evidence> evidence(HoldfastConfigSource source, Subject subject) {
-    if (subject.derived && source.readers().isFixedAtBuildTime(subject.name)) {
+    if (subject.derived() && source.readers().isFixedAtBuildTime(subject.name)) {
       return Optional.empty();
     }
     Facts facts = factsOf(source, subject);
@@ -350,6 +363,11 @@ final class ChangeEvidence implements EvidenceSource {
     if (lookedUp || source.logLevels().reads(name)) {
       facts.used(List.of());
     }
+    facts.keptBy(
+        subject.causes.stream()
+            .filter(store.outcome().restartRequired()::contains)
+            .map(cause -> "the code that reads " + cause)
+            .toList());
     facts.sectionReadBy(changed ? reads.readersOfParents(name) : List.of());
     facts.compareWith(
         () -> first.filter(values -> differs(source, name, values)).isPresent(),
@@ -358,10 +376,10 @@ final class ChangeEvidence implements EvidenceSource {
         new Observation(
             name,
             changed,
-            subject.derived,
+            subject.derived(),
             subject.removed,
             lookedUp,
-            changed ? source.onceReaders(name, subject.since, subject.derived) : List.of()),
+            changed ? source.onceReaders(name, subject.since, subject.derived()) : List.of()),
         facts);
     return facts;
   }

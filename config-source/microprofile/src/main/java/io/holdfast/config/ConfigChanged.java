@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  *
  * @param revision the store's revision that the values are of
  * @param names the properties that have another value than before, including new and removed ones,
- *     but not rejected ones
+ *     and those that {@linkplain #restartRequired need a restart}, but not rejected ones
  * @param changes what became of each of them
  */
 public record ConfigChanged(long revision, Set<String> names, Map<String, PropertyChange> changes) {
@@ -54,7 +54,8 @@ public record ConfigChanged(long revision, Set<String> names, Map<String, Proper
 
   /**
    * Those of the {@link #names} that something reads only at startup: a constructor, a producer or
-   * the runtime itself. They take full effect after a restart. Empty without a CDI container.
+   * the runtime itself. They keep their previous values until a restart, also in {@link #changes}.
+   * Empty without a CDI container.
    */
   public Set<String> restartRequired() {
     return names instanceof ChangedNames changed ? changed.restartRequired() : Set.of();

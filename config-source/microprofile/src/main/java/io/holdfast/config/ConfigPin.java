@@ -16,8 +16,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * }
  * }</pre>
  *
- * <p>Applies to lookups through {@code Config}, {@code Provider} and {@code Supplier}. A nested pin
- * has no effect. Close the pin on the thread that took it.
+ * <p>Applies to lookups through {@code Config}, {@code Provider} and {@code Supplier}, and to the
+ * calls of a {@code @ConfigMapping}. A nested pin has no effect. Close the pin on the thread that
+ * took it.
  */
 public final class ConfigPin implements AutoCloseable {
   private static final ThreadLocal<ConfigPin> CURRENT = new ThreadLocal<>();
@@ -30,24 +31,32 @@ public final class ConfigPin implements AutoCloseable {
   /** The snapshot of each store at this thread's first lookup in it. */
   private final Map<LiveStore, ConfigSnapshot> snapshots;
 
-  private ConfigPin(ConfigPin outer, Map<LiveStore, ConfigSnapshot> snapshots) {
+  /** The version of each config mapping that belongs to these snapshots. */
+  private final Map<Object, Object> kept;
+
+  private ConfigPin(
+      ConfigPin outer, Map<LiveStore, ConfigSnapshot> snapshots, Map<Object, Object> kept) {
     this.outer = outer;
     this.snapshots = snapshots;
+    this.kept = kept;
   }
 
   /** Pins the current thread until the pin is closed. */
   public static ConfigPin take() {
     ConfigPin outer = CURRENT.get();
-    return enter(outer == null ? new HashMap<>() : outer.snapshots);
+    return outer == null
+        ? enter(new HashMap<>(), new HashMap<>())
+        : enter(outer.snapshots, outer.kept);
   }
 
   /** Pins the current thread to the given snapshots, overriding any pin that it already has. */
   static ConfigPin at(Map<LiveStore, ConfigSnapshot> snapshots) {
-    return enter(new HashMap<>(snapshots));
+    return enter(new HashMap<>(snapshots), new HashMap<>());
   }
 
-  private static ConfigPin enter(Map<LiveStore, ConfigSnapshot> snapshots) {
-    ConfigPin pin = new ConfigPin(CURRENT.get(), snapshots);
+  private static ConfigPin enter(
+      Map<LiveStore, ConfigSnapshot> snapshots, Map<Object, Object> kept) {
+    ConfigPin pin = new ConfigPin(CURRENT.get(), snapshots, kept);
     CURRENT.set(pin);
     TAKEN.incrementAndGet();
     return pin;
@@ -63,6 +72,12 @@ public final class ConfigPin implements AutoCloseable {
       }
       TAKEN.decrementAndGet();
     }
+  }
+
+  /** Returns the mappings that this thread is pinned to, or null if it has no pin. */
+  static Map<Object, Object> kept() {
+    ConfigPin pin = TAKEN.get() > 0 ? CURRENT.get() : null;
+    return pin == null ? null : pin.kept;
   }
 
   /** Returns the snapshot that this thread is pinned to, or null if it has no pin. */

@@ -107,7 +107,8 @@ public final class ConfigWatch implements AutoCloseable {
           told = told.with(change.snapshots());
           prepareFor(change);
           if (!change.names().isEmpty()) {
-            observer.accept(ConfigChanged.of(change, Set.of()));
+            observer.accept(
+                ConfigChanged.of(change, sources.get(0).store().outcome().restartRequired()));
           }
         });
     joinRollouts();

@@ -33,6 +33,12 @@ final class ContainerAdapter implements Adapter {
    */
   private boolean listedCandidate;
 
+  /**
+   * The properties that have changed before the container began to validate changes. Some beans may
+   * have their new values, so they are injected again even if they are held back.
+   */
+  private Set<String> changedEarly = Set.of();
+
   ContainerAdapter(Follower beans, Config config, List<Config> ofModules, Executor context) {
     this.beans = beans;
     this.config = config;
@@ -52,6 +58,7 @@ final class ContainerAdapter implements Adapter {
    */
   Outcome start(Snapshots first) {
     PinnedView view = new PinnedView(first);
+    changedEarly = view.changedIn(new MappingSources(sources).view());
     view.run(() -> names.forEach(PropertyNames::start));
     return view.read(() -> beans.start(view).with(logLevels.apply(config, Set.of())));
   }
@@ -61,8 +68,10 @@ final class ContainerAdapter implements Adapter {
     PinnedView before = new PinnedView(published);
     PinnedView after = new PinnedView(candidate);
     Set<String> changed = published.changedIn(candidate);
+    changed.addAll(changedEarly);
     Runnable publication =
         () -> {
+          changedEarly = Set.of();
           listedCandidate = false;
           sources.forEach(source -> source.store().publish(candidate.of(source.store())));
         };

@@ -10,15 +10,18 @@ import io.holdfast.config.core.apply.Snapshots;
 import io.holdfast.config.core.rollout.JvmExit;
 import io.holdfast.config.core.rollout.ReadinessCheck;
 import io.holdfast.config.core.settings.ListedProperties;
+import io.holdfast.config.core.status.ErrorSources;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Follower;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.framework.Frameworks;
 import io.holdfast.config.internal.schema.Application;
 import io.holdfast.config.internal.schema.RunningSchema;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.config.Config;
@@ -39,6 +42,11 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
   @Override
   protected List<MicroProfileStore> stores() {
     return sources.stream().map(HoldfastConfigSource::store).toList();
+  }
+
+  @Override
+  public void makeMappingsLive() {
+    MappingSources.install(config);
   }
 
   @Override
@@ -73,14 +81,34 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
         follower.findings(),
         start,
         one -> follower.rejected(new ConfigRejected(one.revision(), one.target(), one.reason())),
-        change ->
-            observers.execute(
-                () -> follower.applied(ConfigChanged.of(change, outcome().restartRequired()))));
+        change -> observers.execute(() -> announce(change, follower)));
+  }
+
+  /**
+   * Notifies the observers. One that reads a held-back property again shows that its own startup
+   * read needs no restart, so watches are notified of such a property too.
+   */
+  private void announce(Change change, Follower follower) {
+    Set<String> restartRequired = outcome().restartRequired();
+    Map<String, Change.Difference> deferred = new HashMap<>(change.properties());
+    deferred.keySet().retainAll(restartRequired);
+    if (!deferred.isEmpty()) {
+      for (HoldfastConfigSource source : sources) {
+        source.store().reads().examineAgain(deferred.keySet());
+      }
+      sources.get(0).published(Change.none(change.revision()).with(deferred));
+    }
+    follower.applied(ConfigChanged.of(change, restartRequired));
   }
 
   @Override
   public boolean isSameAs(FollowedStores other) {
     return other instanceof ContainerWatch watch && stores().equals(watch.stores());
+  }
+
+  @Override
+  public void applyAgain() {
+    changed(Change.none(0));
   }
 
   @Override
@@ -111,13 +139,17 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
       source
           .store()
           .publisher()
-          .ifPresent(publisher -> publisher.start(new RunningSchema(application, source)));
+          .ifPresent(
+              publisher ->
+                  publisher.start(
+                      new RunningSchema(
+                          application, source, () -> source.readers().liveSettings())));
     }
   }
 
   @Override
   public void joinRollouts(Supplier<List<ReadinessCheck>> checks) {
-    stores().forEach(store -> store.rollouts().attach(checks));
+    stores().forEach(store -> store.rollouts().attach(checks, ErrorSources.standard()));
   }
 
   @Override
@@ -138,6 +170,10 @@ final class ContainerWatch extends ChangeApplier implements FollowedStores {
       // The JVM is exiting, so close the stores, which deletes this instance's status report. Other
       // shutdown hooks can still read the last values.
       stores().forEach(MicroProfileStore::close);
+    } else {
+      // The next container of this JVM may use the same Config, and must start with the stored
+      // values.
+      stores().forEach(MicroProfileStore::endPublications);
     }
   }
 }

@@ -36,7 +36,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * Answers from the present snapshot: from memory, without a lock, null for what is not there. Never
- * asks Config, never waits for the network. Thread-safe.
+ * waits for the network. Thread-safe.
  *
  * <p>Runtimes do not tell a source when they are done with it, so the connection is given back once
  * nothing refers to the source any more, or when it is closed.
@@ -62,6 +62,11 @@ class HoldfastConfigSource
   private final List<ChangeListener> containers = new CopyOnWriteArrayList<>();
   private final LogLevels logLevels = new LogLevels();
   private volatile boolean changedNames;
+
+  /** Null unless Quarkus is about to register this source's Config. */
+  private volatile QuarkusStart quarkusStart =
+      RuntimeKind.isRuntimeInit() ? new QuarkusStart() : null;
+
   private volatile Optional<SourceSettings> shared = Optional.empty();
 
   // Guarded by this.
@@ -203,7 +208,12 @@ class HoldfastConfigSource
 
   /** The log levels of this source's Config. */
   LogLevels logLevels() {
-    return among(readers().config()).stream().findFirst().orElse(this).logLevels;
+    for (ConfigSource source : readers().config().getConfigSources()) {
+      if (source instanceof HoldfastConfigSource first) {
+        return first.logLevels;
+      }
+    }
+    return logLevels;
   }
 
   /** Sets what a container declares. */
@@ -269,12 +279,15 @@ class HoldfastConfigSource
                 .findFirst());
   }
 
-  /** See {@link Reads#readersOf}. The runtime's reads of log levels do not count. */
+  /**
+   * See {@link Reads#readersOf}, for the values that this thread sees. The runtime's reads of log
+   * levels do not count.
+   */
   List<Reads.Reader> onceReaders(String property, long since, boolean anyValue) {
-    boolean level = RuntimeSettings.isLogLevel(property) || logLevels().reads(property);
-    return store.reads().readersOf(property, since, anyValue).stream()
-        .filter(reader -> !(level && reader.framework()))
-        .toList();
+    List<Reads.Reader> all = store.reads().readersOf(property, since, anyValue, snapshot());
+    return !all.isEmpty() && (RuntimeSettings.isLogLevel(property) || logLevels().reads(property))
+        ? all.stream().filter(reader -> !reader.framework()).toList()
+        : all;
   }
 
   @Override
@@ -310,6 +323,10 @@ class HoldfastConfigSource
 
   /** The property, or null. */
   final StoredProperty property(String propertyName) {
+    QuarkusStart start = quarkusStart;
+    if (start != null && start.check(this)) {
+      quarkusStart = null;
+    }
     PropertyLookups.note(propertyName);
     StoredProperty property = store.reads().lookUp(propertyName, snapshotFor(propertyName));
     return property == null || property.visibility() == StoredProperty.Visibility.EVENTS_ONLY

@@ -10,6 +10,7 @@ import io.holdfast.config.core.settings.UnknownSettings;
 import io.holdfast.config.internal.Deployment;
 import io.holdfast.config.internal.schema.SchemaFile;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ProfileNames;
 import io.quarkus.runtime.annotations.StaticInitSafe;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
@@ -52,8 +54,8 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
    * The store as a source, or nothing.
    *
    * @throws IllegalArgumentException if a setting is unusable
-   * @throws IllegalStateException if the store does not answer and the application may not start
-   *     without it
+   * @throws IllegalStateException if the store has no URL or does not answer, and the application
+   *     may not start without it
    */
   @Override
   public Iterable<ConfigSource> getConfigSources(ClassLoader forClassLoader) {
@@ -145,20 +147,45 @@ public final class HoldfastConfigSourceProvider implements ConfigSourceProvider 
         reader.given(ConfigSetting.MORE.key()).map(SettingReader::list).orElse(List.of());
     UnknownSettings.among(others.names(), further)
         .forEach(unknown -> LOG.log(System.Logger.Level.WARNING, unknown));
+    requireUrl(loader, others, reader, off);
     if (!off
-        && reader.flag(ConfigSetting.PUBLISH_SCHEMA)
+        && reader.isOn(ConfigSetting.PUBLISH_SCHEMA)
         && SourceSettings.ownName(reader).isEmpty()) {
       String line = SchemaTarget.needsName(ConfigSetting.PUBLISH_SCHEMA.key());
       if (isFirstTime(loader, line)) {
         LOG.log(System.Logger.Level.WARNING, line);
       }
     }
-    StoreUse use = StoreUse.of(reader, others.profiles(), SEARCHED);
+    StoreUse use = StoreUse.of(reader, others.profiles());
     // An application may have only additional sources.
     if (off || use.extent() != StoreUse.Extent.NONE) {
       use.notice()
           .filter(line -> isFirstTime(loader, line))
           .ifPresent(line -> LOG.log(use.level(), line));
+    }
+  }
+
+  /**
+   * Fails if an application that is meant to have a store has none. An application server may give
+   * this library to applications that are not, and further Configs of an application may lack its
+   * profiles.
+   */
+  private static void requireUrl(
+      ClassLoader loader, SettingSources others, SettingReader reader, boolean off) {
+    if (reader.given(ConfigSetting.URL.key()).isPresent() || LiveStores.hasAny(loader)) {
+      return;
+    }
+    SortedSet<String> profilesWithUrl = new TreeSet<>();
+    for (String name : others.names()) {
+      if (ProfileNames.plain(name).equals(ConfigSetting.URL.key())) {
+        profilesWithUrl.addAll(ProfileNames.named(name));
+      }
+    }
+    profilesWithUrl.removeAll(others.profiles());
+    boolean expected =
+        reader.given(ConfigSetting.APPLICATION.key()).isPresent() || Deployment.ownsProcess();
+    if (!profilesWithUrl.isEmpty() || (off && expected)) {
+      StoreUse.requireUrl(reader, others.profiles(), SEARCHED, () -> profilesWithUrl);
     }
   }
 

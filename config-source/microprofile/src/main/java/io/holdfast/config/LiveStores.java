@@ -23,6 +23,7 @@ final class LiveStores {
 
   private static final class Shared {
     private final MicroProfileStore store;
+    private final boolean ofStaticInit = RuntimeKind.isStaticInit();
     private int users;
 
     Shared(MicroProfileStore store) {
@@ -48,6 +49,7 @@ final class LiveStores {
       for (Map.Entry<SourceSettings, Shared> open : own.entrySet()) {
         if (open.getKey().layers().equals(settings.layers())) {
           shared.store.reads().inherit(open.getValue().store.reads());
+          supersede(open.getValue(), shared);
         }
       }
       own.put(settings, shared);
@@ -58,6 +60,21 @@ final class LiveStores {
     }
     shared.users++;
     return shared.store;
+  }
+
+  /**
+   * A process has one report, so the store of Quarkus' first Config yields to that of its second.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // Nobody waits for the report to go.
+  private static void supersede(Shared first, Shared second) {
+    if (first.ofStaticInit && !second.ofStaticInit) {
+      first.store.rollouts().pendingStart().thenRunAsync(first.store::stopReporting);
+    }
+  }
+
+  /** Returns whether the application of this class loader already uses a store. */
+  static synchronized boolean hasAny(ClassLoader loader) {
+    return !STORES.getOrDefault(Deployment.of(loader), Map.of()).isEmpty();
   }
 
   /** Two Configs of one application may differ in settings that do not select keys. */

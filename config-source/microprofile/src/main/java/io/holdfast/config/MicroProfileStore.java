@@ -88,6 +88,14 @@ final class MicroProfileStore extends LiveStore {
     published = visible();
   }
 
+  /** Lets lookups see the store's values directly again, once no container is left. */
+  synchronized void endPublications() {
+    if (published != null && readers().noneMatch(HoldfastConfigSource::hasContainer)) {
+      publish(snapshot());
+      published = null;
+    }
+  }
+
   @Override
   protected boolean needsEveryRevision() {
     return published != null;
@@ -149,12 +157,7 @@ final class MicroProfileStore extends LiveStore {
   protected void changing(
       ConfigSnapshot former, ConfigSnapshot next, List<String> names, boolean ofRollout) {
     evidence.changed(former, next, names, ofRollout);
-    if (published != null && readers().noneMatch(HoldfastConfigSource::hasContainer)) {
-      // The CDI container, which validated each change before lookups saw it, has stopped, but its
-      // Config is still in use. From now on, let lookups see the store's values directly.
-      publish(former);
-      published = null;
-    }
+    endPublications();
     if (published == null) {
       publishing(next, names, ofRollout);
     }

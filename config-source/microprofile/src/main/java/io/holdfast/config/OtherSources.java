@@ -4,13 +4,12 @@ import io.holdfast.config.core.settings.SettingReader;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.internal.ConfigFiles;
 import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.text.FileText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -148,8 +147,8 @@ final class OtherSources implements SettingSources {
     if (!Files.isReadable(file)) {
       return Map.of();
     }
-    try (Reader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-      return read(in);
+    try {
+      return read(Files.readAllBytes(file));
     } catch (IOException unreadable) {
       throw new UncheckedIOException("the file " + file + " cannot be read", unreadable);
     }
@@ -163,7 +162,7 @@ final class OtherSources implements SettingSources {
       Collections.reverse(resources);
       for (URL resource : resources) {
         try (InputStream in = resource.openStream()) {
-          all.putAll(read(new InputStreamReader(in, StandardCharsets.UTF_8)));
+          all.putAll(read(in.readAllBytes()));
         }
       }
     } catch (IOException unreadable) {
@@ -172,9 +171,10 @@ final class OtherSources implements SettingSources {
     return all;
   }
 
-  private static Map<String, String> read(Reader in) throws IOException {
+  /** Invalid bytes matter only in Holdfast's own settings, whose reader refuses them. */
+  private static Map<String, String> read(byte[] file) throws IOException {
     Properties properties = new Properties();
-    properties.load(in);
+    properties.load(new StringReader(FileText.lenient(file)));
     Map<String, String> values = new HashMap<>();
     properties
         .stringPropertyNames()

@@ -45,6 +45,13 @@ record PinnedView(Map<LiveStore, ConfigSnapshot> snapshots) implements StoreView
   }
 
   @Override
+  public Set<String> stagedNames() {
+    Set<String> names = new HashSet<>();
+    snapshots.values().forEach(one -> names.addAll(one.differences(one.stored())));
+    return names;
+  }
+
+  @Override
   public boolean has(String name) {
     return snapshots.values().stream().anyMatch(snapshot -> snapshot.isListed(name));
   }

@@ -66,8 +66,17 @@ final class RuntimeKind {
 
   /** Whether Quarkus is building its first Config, which the runtime one replaces. */
   static boolean isStaticInit() {
+    return isInMode("STATIC_INIT");
+  }
+
+  /** Whether Quarkus is past its static initialization, and not running yet. */
+  static boolean isRuntimeInit() {
+    return isInMode("RUNTIME_INIT");
+  }
+
+  private static boolean isInMode(String name) {
     return find("io.quarkus.runtime.ExecutionMode")
-        .map(mode -> call(mode, null, "current").toString().equals("STATIC_INIT"))
+        .map(mode -> call(mode, null, "current").toString().equals(name))
         .orElse(false);
   }
 

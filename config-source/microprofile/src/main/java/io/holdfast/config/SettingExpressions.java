@@ -2,6 +2,7 @@ package io.holdfast.config;
 
 import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.settings.SettingReader;
+import io.holdfast.config.internal.TestSources;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.shared.internal.LiteralSecrets;
 import java.util.HashSet;
@@ -49,7 +50,11 @@ final class SettingExpressions {
   }
 
   SettingReader reader() {
-    return new SettingReader(this::value, this::literal);
+    return new SettingReader(
+        this::value,
+        this::literal,
+        key ->
+            sources.find(key, false).filter(one -> TestSources.include(one.ordinal())).isPresent());
   }
 
   private Optional<String> value(String key) {
@@ -114,7 +119,11 @@ final class SettingExpressions {
     warnings.add(
         String.format(
             "the setting %1$s has no value, because it refers to %2$s, which is not set;"
-                + " set %2$s, or write ${%2$s:} if it is optional",
-            setting, variable));
+                + " set %2$s"
+                + (setting.equals(ConfigSetting.URL.key())
+                    ? ""
+                    : ", or write ${%2$s:} if it is optional"),
+            setting,
+            variable));
   }
 }

@@ -12,9 +12,12 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.formats.saved.SavedFile;
+import io.holdfast.formats.saved.SavedValuesEnvelope;
 import io.holdfast.harness.RealStore;
 import io.smallrye.config.SmallRyeConfig;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +25,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -64,6 +68,8 @@ class AccidentsTest extends ApplicationWithStore {
     set("holdfast.config.driver.connectTimeout", "2s");
     set("holdfast.config.driver.attemptTimeout", "2s");
     SmallRyeConfig config = started();
+    // The cache is written in the background, after its key has been derived from the password.
+    await(() -> Files.exists(directory.resolve("saved")));
     wipe();
     await(() -> status(config).revision() == 1);
     assertEquals("canary-1", password(config));
@@ -86,8 +92,8 @@ class AccidentsTest extends ApplicationWithStore {
     // The two losses share a file if the cache was not written between them.
     String oldest =
         Files.exists(directory.resolve("saved.previous-2")) ? "saved.previous-2" : "saved.previous";
-    assertTrue(text(oldest).contains("north"));
-    assertTrue(text("saved.previous").contains("canary-1"));
+    assertEquals("north", decrypted(oldest, "region"));
+    assertEquals("canary-1", decrypted("saved.previous", "db.password"));
   }
 
   @Test
@@ -202,7 +208,34 @@ class AccidentsTest extends ApplicationWithStore {
     }
     assertTrue(text("saved.previous").contains("canary-1"));
     awaitWarning("deleted", "removed: db.password, region");
-    awaitWarning("if the change was an accident", "import --saved-values");
+    assertTrue(logged(Level.INFO).toString().contains("import --saved-values"));
+  }
+
+  /** As after a test, or at the deadline of a temporary change. */
+  @Test
+  void aLayerThatLosesAFewKeysRaisesNoAlarm() throws Exception {
+    SmallRyeConfig config = started();
+    for (String name : List.of("a", "b", "c")) {
+      connection.put("config/application/" + name, "1");
+    }
+    connection.delete(DeleteRequest.of(KeyRange.prefix("config/application/")));
+    connection.delete("config/demo/db/password");
+    connection.put("config/demo/last", "1");
+    awaitValue(config, "last", "1");
+    end(config);
+    assertEquals(List.of(), logged(Level.WARNING));
+  }
+
+  @Test
+  void aLayerThatLosesManyKeysRaisesAnAlarm() throws Exception {
+    SmallRyeConfig config = started();
+    for (int key = 0; key < 10; key++) {
+      connection.put("config/application/key" + key, "1");
+    }
+    // If the puts arrived in one batch with the deletion, the application would lose nothing.
+    awaitValue(config, "key9", "1");
+    connection.delete(DeleteRequest.of(KeyRange.prefix("config/application/")));
+    awaitWarning("a whole layer or most keys were deleted", "removed: key0, key1");
   }
 
   @Test
@@ -392,6 +425,16 @@ class AccidentsTest extends ApplicationWithStore {
 
   private String text(String file) throws IOException {
     return Files.readString(directory.resolve(file), StandardCharsets.ISO_8859_1);
+  }
+
+  /** The reader's password encrypts the cache. */
+  private String decrypted(String file, String property) throws Exception {
+    try (InputStream in = Files.newInputStream(directory.resolve(file))) {
+      return SavedFile.read(in, new SavedValuesEnvelope(Optional.of("secret")))
+          .properties()
+          .get(property)
+          .value();
+    }
   }
 
   private void awaitWarning(String... parts) throws InterruptedException {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The row for Java SE in the table of runtimes, and what an application knows of its store. */
 @Tag("process")
 class EveryWayTest extends ContainerWithStore {
-  private static final Path PAGE = Path.of("..", "docs", "java/config-source.md");
+  private static final Path PAGE = Path.of("../..", "docs", "applications/setup.md");
   private static final String START = "start";
 
   /** A class as MicroProfile specifies it. */
@@ -128,7 +128,7 @@ class EveryWayTest extends ContainerWithStore {
     @ConfigProperty(name = "depth", defaultValue = "4 m")
     Depth depth;
 
-    @ConfigProperty(name = "depth")
+    @ConfigProperty(name = "charted")
     final Optional<Depth> charted = Optional.empty();
   }
 
@@ -198,7 +198,7 @@ class EveryWayTest extends ContainerWithStore {
     await(() -> gauge("age") == 0 && gauge("away") == 0);
 
     assertEquals(Collections.nCopies(9, "✓"), cells);
-    String row = "| Java SE with Weld 6 and SmallRye Config |" + " ✓ |".repeat(5) + " Class path |";
+    String row = "| Java SE with Weld 6 and SmallRye Config | Class path |";
     assertTrue(Files.readAllLines(PAGE).contains(row), row);
   }
 
@@ -234,8 +234,7 @@ class EveryWayTest extends ContainerWithStore {
     assertEquals(List.of(new Depth(12), new Depth(12)), List.of(early.depth, late.depth));
     assertEquals(Optional.empty(), late.charted);
     List<String> warnings = logged(Level.WARNING);
-    // At the start, and at each change.
-    assertEquals(3, warnings.size(), warnings::toString);
+    assertEquals(1, warnings.size(), warnings::toString);
     assertTrue(
         warnings.stream().allMatch(line -> line.contains("Sounding.charted (final)")),
         warnings::toString);

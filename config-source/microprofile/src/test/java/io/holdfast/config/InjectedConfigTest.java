@@ -147,7 +147,7 @@ class InjectedConfigTest extends ContainerWithStore {
     Holder(
         @LiveConfig(name = "pool.size", defaultValue = "10") Live<Integer> size,
         @LiveConfig Live<ServerSettings> server,
-        @ConfigProperty(name = "greeting", defaultValue = "hello") String fixed) {
+        @ConfigProperty(name = "motto", defaultValue = "hello") String fixed) {
       this.size = size;
       this.server = server;
       this.fixed = fixed;
@@ -359,7 +359,8 @@ class InjectedConfigTest extends ContainerWithStore {
     assertEquals(Set.of("greeting"), observer.changes().get(0).restartRequired());
     assertEquals(
         List.of(
-            "restart required: greeting has changed, but is read only once by Greeter.greeting, the constructor of Holder."
+            "restart required: greeting has changed, but is read only once by Greeter.greeting."
+                + " It keeps its previous value until the restart."
                 + " The application can override this finding with"
                 + " holdfast.config.live-properties and holdfast.config.restart-properties"),
         logged(Level.WARNING));

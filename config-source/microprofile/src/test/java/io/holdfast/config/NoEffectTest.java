@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log says when stored values have no effect, or only a partial one. */
+/** The log says when stored values have no effect. */
 @Tag("process")
 class NoEffectTest extends ContainerWithStore {
   @TempDir private Path directory;
@@ -42,7 +42,8 @@ class NoEffectTest extends ContainerWithStore {
     String issuer;
   }
 
-  private String logOfDeployment(String option) throws IOException, InterruptedException {
+  private String logOfDeployment(String option, int exitCode)
+      throws IOException, InterruptedException {
     Path output = directory.resolve("log");
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     ProcessBuilder command =
@@ -54,17 +55,16 @@ class NoEffectTest extends ContainerWithStore {
     } finally {
       process.destroyForcibly();
     }
-    assertEquals(0, process.exitValue(), Files.readString(output));
+    assertEquals(exitCode, process.exitValue(), Files.readString(output));
     return Files.readString(output);
   }
 
   @Test
-  void aDeploymentWithoutSettingsWarnsUnlessItIsDisabled()
+  void aDeploymentWithoutSettingsFailsUnlessItIsDisabled()
       throws IOException, InterruptedException {
-    String output = logOfDeployment("-Dholdfast.config.enabled=true");
-    assertTrue(
-        output.matches("(?s).*WARN[^\n]*url is not set[^\n]*looked in application.prop.*"), output);
-    output = logOfDeployment("-Dholdfast.config.enabled=false");
+    String output = logOfDeployment("-Dholdfast.config.enabled=true", 1);
+    assertTrue(output.matches("(?s).*url is not set[^\n]*looked in application.prop.*"), output);
+    output = logOfDeployment("-Dholdfast.config.enabled=false", 0);
     assertFalse(output.contains("WARN"), output);
   }
 
@@ -115,12 +115,16 @@ class NoEffectTest extends ContainerWithStore {
   }
 
   @Test
-  void aSettingOfTheRuntimeThatABeanFollowsIsPartlyLive() throws InterruptedException {
+  void aSettingOfTheRuntimeKeepsItsValueInABeanToo() throws InterruptedException {
     startContainer(Tokens.class);
     assertEquals("a", bean(Tokens.class).issuer);
+
     change(Map.of("mp.jwt.verify.issuer", "b"));
+
+    assertEquals("a", bean(Tokens.class).issuer);
     String warnings = logged(Level.WARNING).toString();
     assertTrue(
-        warnings.matches(".*only partly live, because Tokens.issuer has.*--restart.*"), warnings);
+        warnings.contains("by the runtime. It keeps its previous value until the restart"),
+        warnings);
   }
 }

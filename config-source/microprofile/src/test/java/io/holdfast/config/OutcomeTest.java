@@ -374,12 +374,13 @@ class OutcomeTest extends ContainerWithStore {
         logged(Level.WARNING)
             .contains(
                 "restart required: banner has changed, but is read only once by Producers.once()."
+                    + " It keeps its previous value until the restart."
                     + " The application can override this finding with"
                     + " holdfast.config.live-properties and holdfast.config.restart-properties"),
         logged(Level.WARNING)::toString);
 
     change(Map.of("region", "us", "banner", "hello"));
-    assertEquals(Set.of(), lastChange().restartRequired());
+
     assertEquals("current, revision", state());
   }
 

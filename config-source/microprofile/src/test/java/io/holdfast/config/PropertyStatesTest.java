@@ -1,6 +1,7 @@
 package io.holdfast.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.KeyRange;
@@ -9,13 +10,20 @@ import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.InstanceStates;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.harness.Await;
 import io.holdfast.harness.StateScenario;
+import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
+import io.smallrye.config.WithDefault;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +31,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -62,6 +72,135 @@ class PropertyStatesTest extends ContainerWithStore implements StateScenario.App
           StateScenario.LOOKUP,
           config.getOptionalValue(StateScenario.LOOKUP, String.class).orElse("0"));
     }
+  }
+
+  @ConfigMapping(prefix = "search")
+  interface Search {
+    @WithDefault("1")
+    int shards();
+
+    @WithDefault("1")
+    int results();
+  }
+
+  @ApplicationScoped
+  static class Index {
+    @Inject
+    @ConfigProperty(name = "index.directory")
+    String directory;
+
+    @Inject
+    @ConfigProperty(name = "index.page", defaultValue = "1")
+    int page;
+
+    @Inject
+    @ConfigProperty(name = "index.listed", defaultValue = "1")
+    int listed;
+
+    @Inject Search search;
+    @Inject Config config;
+    List<Object> opened;
+
+    void open(@Observes Startup startup) {
+      opened =
+          List.of(
+              directory,
+              listed,
+              search.shards(),
+              config.getOptionalValue("index.threads", Integer.class),
+              config.getOptionalValue("index.variable", Integer.class),
+              config.getOptionalValue("index.password", String.class));
+    }
+  }
+
+  @Test
+  void aPlanNamesWhatStartupCodeHasReadBeforeAnyChange() throws InterruptedException {
+    report();
+    set("holdfast.config.live-properties", "index.listed");
+    set("holdfast.config.restart-properties", "index.driver");
+    connection.put("config/demo/index.password", "ab${hush:}");
+    register(
+        Map.of("index.directory", "${index.base}/a", "index.base", "0", "index.driver", "0"),
+        Map.of("index.variable", "1"));
+    startContainer(Index.class, Search.class);
+    await(() -> !plannedRestarts(List.of("index.password")).isEmpty());
+
+    List<String> once =
+        List.of("index.directory", "index.base", "index.threads", "index.driver", "search.shards");
+    List<String> all = new ArrayList<>(once);
+    all.addAll(List.of("index.page", "index.listed", "index.variable", "search.results", "other"));
+    assertEquals(Set.copyOf(once), plannedRestarts(all));
+    String report =
+        connection
+            .range(KeyRange.prefix("holdfast/instances/"))
+            .keyValues()
+            .get(0)
+            .value()
+            .asUtf8();
+    assertFalse(report.contains("hush"), report);
+  }
+
+  @ApplicationScoped
+  static class Finder {
+    @Inject Search search;
+
+    int results() {
+      return search.results();
+    }
+  }
+
+  @Test
+  void aMemberOfAMappingIsUnreadUntilItIsCalled() throws InterruptedException {
+    report();
+    register(Map.of(), Map.of());
+    startContainer(Finder.class, Search.class);
+    assertEquals(1, bean(Finder.class).results());
+
+    change(Map.of("search.results", "2", "search.shards", "3"));
+    await(() -> hasState("search.results", "applied"));
+    assertEquals("unread", states().get("search.shards").state());
+
+    assertEquals(3, bean(Search.class).shards());
+    await(() -> hasState("search.shards", "applied"));
+  }
+
+  @Test
+  void aCopyOfAMappingCountsAsRead() throws InterruptedException {
+    report();
+    register(Map.of(), Map.of());
+    startContainer(Holder.class, Search.class);
+    assertEquals(1, bean(Holder.class).search.get().shards());
+
+    change(Map.of("search.shards", "3"));
+
+    await(() -> hasState("search.shards", "applied"));
+  }
+
+  @Singleton
+  static class Holder {
+    @Inject @LiveConfig Live<Search> search;
+  }
+
+  private boolean hasState(String name, String state) {
+    return Optional.ofNullable(states().get(name))
+        .filter(one -> one.state().equals(state))
+        .isPresent();
+  }
+
+  /** Returns those of the properties for which a plan asks for a restart. */
+  private Set<String> plannedRestarts(List<String> names) {
+    List<KeyChange> puts =
+        names.stream().map(one -> KeyChange.put("config/demo/" + one, "7")).toList();
+    return Administration.of(connection)
+        .schemas()
+        .plan(puts, Plan.Options.DEFAULT)
+        .applications()
+        .stream()
+        .flatMap(application -> application.profiles().stream())
+        .flatMap(profile -> profile.changes().stream())
+        .filter(Plan.Change::restartRequired)
+        .map(Plan.Change::name)
+        .collect(Collectors.toSet());
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.holdfast.driver.PutRequest;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.SchemaJson;
+import io.smallrye.config.PropertiesConfigSource;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.lang.reflect.Constructor;
@@ -179,6 +180,15 @@ class PublishSchemaTest extends ContainerWithStore {
     startShop();
     awaitPublished(1);
     return read(keys(SCHEMAS).get(0));
+  }
+
+  @Test
+  void theRuntimesSettingsInAFileAreDefinedUnderTheActiveProfiles() throws Exception {
+    Map<String, String> file =
+        Map.of("mp.jwt.verify.issuer", "a", "%other.mp.jwt.token.header", "b");
+    ApplicationSchema schema =
+        publishWith(new PropertiesConfigSource(file, "file:/config/application.properties", 260));
+    assertEquals(List.of("mp.jwt.verify.issuer"), schema.defined());
   }
 
   @Test

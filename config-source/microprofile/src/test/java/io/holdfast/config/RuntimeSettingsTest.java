@@ -86,6 +86,43 @@ class RuntimeSettingsTest extends ContainerWithStore {
   }
 
   @Test
+  void aTestUsesOnlyAStoreThatItNamesItself() throws IOException {
+    System.clearProperty("holdfast.config.url");
+    Path file = directory.resolve("application.properties");
+    String lines = "holdfast.config.application=shop\nholdfast.config.url=" + store.url() + "\n";
+    UnaryOperator<SmallRyeConfigBuilder> profiles =
+        builder -> builder.withProfiles(List.of("staging", "test"));
+    Files.writeString(file, lines);
+    assertEquals("(missing)", greeting(profiles));
+
+    Files.writeString(file, lines + "%test.holdfast.config.url=" + store.url());
+    assertEquals("(missing)", greeting(profiles));
+
+    Files.writeString(file, lines + "holdfast.config.in-tests=enabled");
+    assertEquals("staging", greeting(profiles));
+
+    Files.writeString(file, lines);
+    set("holdfast.config.url", store.url());
+    assertEquals("staging", greeting(profiles));
+
+    Files.writeString(file, lines + "holdfast.config.in-tests=disabled");
+    assertEquals("(missing)", greeting(profiles));
+  }
+
+  @Test
+  void aTestThatNamesOneStoreDoesNotGetTheOthers() throws IOException {
+    Files.writeString(
+        directory.resolve("application.properties"),
+        """
+        holdfast.config.more=real
+        holdfast.config.more.real.application=shop
+        holdfast.config.more.real.url=%s?requestTimeout=1m
+        """
+            .formatted(store.url()));
+    assertEquals("(missing)", greeting(builder -> builder.withProfile("staging")));
+  }
+
+  @Test
   void theLogSaysWhyThereIsNoStore() throws IOException {
     System.clearProperty("holdfast.config.url");
     assertEquals("(missing)", greeting(builder -> builder.withProfile("staging")));

@@ -111,7 +111,7 @@ class SchemaFileTest {
 
     @Inject
     @ConfigProperty(name = "quarkus.http.port")
-    Optional<Integer> ofRuntime;
+    Optional<Integer> ownWithoutQuarkus;
 
     @Inject
     @ConfigProperty(name = "ignored.limit", defaultValue = "1")
@@ -340,7 +340,7 @@ class SchemaFileTest {
         """
         home unchecked =/srv
         ignored.limit int =1
-        instance boolean mayBeEmpty
+        instance boolean
         letter char restartRequired =x
         limit int mayBeEmpty
         link uri mayBeEmpty
@@ -349,9 +349,10 @@ class SchemaFileTest {
         pause duration restartRequired =PT1S
         ports int list =1,2
         price string =\\${5}
-        provided long mayBeEmpty
+        provided long
+        quarkus.http.port int mayBeEmpty
         size int required
-        supplied short list mayBeEmpty
+        supplied short list
         weights unchecked mayBeEmpty
         weights.* double in weights.*
         """,

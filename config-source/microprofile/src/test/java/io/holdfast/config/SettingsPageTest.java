@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Holds the table of {@code docs/java/config-source.md} to the list of settings. Run with {@code
+ * Holds the table of {@code docs/reference/settings.md} to the list of settings. Run with {@code
  * -Dholdfast.docs.update=true} to regenerate the table.
  */
 @Tag("unit")
 class SettingsPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "java/config-source.md");
+  private static final Path PAGE = Path.of("../..", "docs", "reference/settings.md");
   private static final String HEAD = "| Setting | Default | Description |\n|---|---|---|\n";
 
   @Test
@@ -31,7 +31,7 @@ class SettingsPageTest {
     }
     assertTrue(
         page.contains(table() + "\n"),
-        "docs/java/config-source.md is out of date; run this test with -Dholdfast.docs.update=true");
+        "docs/reference/settings.md is out of date; run this test with -Dholdfast.docs.update=true");
   }
 
   private static String table() {

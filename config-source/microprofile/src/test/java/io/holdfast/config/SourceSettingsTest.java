@@ -9,10 +9,13 @@ import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.settings.SettingReader;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.core.settings.UnknownSettings;
+import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyRange;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,8 +49,16 @@ class SourceSettingsTest {
     SourceSettings settings = read().orElseThrow();
     assertEquals("config/application/", settings.layers().toString());
     assertEquals(Duration.ofSeconds(10), settings.startupTimeout());
+    assertEquals(Duration.ofMinutes(2), settings.busyTimeout());
     assertEquals(275, settings.ordinal());
     assertFalse(settings.startEmpty());
+  }
+
+  @Test
+  void aTestWritesOnlyWhatItAsksFor() {
+    SourceSettings settings = read("holdfast.config.application", "shop").orElseThrow();
+    assertEquals(Optional.empty(), settings.report());
+    assertEquals(Optional.empty(), settings.schema());
   }
 
   @Test
@@ -210,6 +221,28 @@ class SourceSettingsTest {
       IllegalArgumentException refused =
           assertThrows(IllegalArgumentException.class, () -> read(key, "a/b"));
       assertTrue(refused.getMessage().contains(key), refused.getMessage());
+    }
+  }
+
+  @Test
+  void settingsAreReadHoweverTheirFileWasSavedOrRefusedWithTheCause(@TempDir Path directory)
+      throws IOException {
+    Path file = directory.resolve("application.properties");
+    String url = "holdfast.config.url=etcd://h\r\n";
+    String application = "holdfast.config.application=grün\r\n";
+    URL[] path = {directory.toUri().toURL()};
+    try (URLClassLoader loader = new URLClassLoader(path, getClass().getClassLoader())) {
+      for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+        Files.writeString(file, "\uFEFF" + application + url, charset);
+        assertEquals(
+            Bytes.utf8("config/grün/"), read(loader, List.of()).layers().prefixes().get(0));
+      }
+      Files.writeString(file, url + "color=grün", StandardCharsets.ISO_8859_1);
+      assertEquals("etcd://h", read(loader, List.of()).url());
+      Files.writeString(file, url + application, StandardCharsets.ISO_8859_1);
+      assertEquals(
+          "the setting holdfast.config.application is not valid UTF-8; save its file as UTF-8",
+          assertThrows(IllegalArgumentException.class, () -> read(loader, List.of())).getMessage());
     }
   }
 

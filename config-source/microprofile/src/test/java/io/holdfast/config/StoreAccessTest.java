@@ -13,15 +13,23 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.admin.Roles;
 import io.holdfast.driver.testing.Relay;
+import io.holdfast.formats.saved.SavedFile;
+import io.holdfast.formats.saved.SavedValuesEnvelope;
 import io.smallrye.config.SmallRyeConfig;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -29,6 +37,7 @@ import java.util.logging.LogRecord;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,6 +63,53 @@ class StoreAccessTest extends ApplicationWithStore {
     }
     awaitValue(config, "greeting.text", "welcome");
     assertSecretIsKept("");
+  }
+
+  @Test
+  void theCacheIsEncryptedWithThePasswordAndSurvivesItsRotation(@TempDir Path directory)
+      throws Exception {
+    Path cache = directory.resolve("values");
+    set("holdfast.config.saved-values", cache.toString());
+    connection.put("config/demo/db/password", "of-the-database");
+    source(config()).orElseThrow().close();
+    Path previous = Files.copy(cache, directory.resolve("values.previous"));
+    assertTrue(text(previous).contains("of-the-database"));
+
+    switchUsersOn();
+    Path password = Files.writeString(directory.resolve("password"), PASSWORD + "\n");
+    set("holdfast.config.driver.user", "root");
+    set("holdfast.config.driver.passwordFile", password.toString());
+    source(config()).orElseThrow().close();
+    assertFalse(text(cache).contains("of-the-database"));
+    assertFalse(text(previous).contains("of-the-database"));
+
+    store.kill();
+    SmallRyeConfig running = config();
+    assertEquals("of-the-database", running.getValue("db.password", String.class));
+    String before = text(previous);
+    Files.writeString(password, "rotated");
+    // Deriving a key is slow, so wait for the file that is encrypted last, and then open it once.
+    await(() -> !text(previous).equals(before));
+    assertTrue(opens(previous, "rotated"));
+    assertEquals("of-the-database", config().getValue("db.password", String.class));
+  }
+
+  private static String text(Path file) {
+    try {
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  private static boolean opens(Path cache, String passphrase) {
+    try (InputStream in = Files.newInputStream(cache)) {
+      return !SavedFile.read(in, new SavedValuesEnvelope(Optional.of(passphrase))).keys().isEmpty();
+    } catch (SavedFile.UnusableException otherKey) {
+      return false;
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   @Test
@@ -158,8 +214,8 @@ class StoreAccessTest extends ApplicationWithStore {
     SmallRyeConfig config = config();
     try (ConfigWatch started = ConfigWatch.open(config, changed -> {});
         Connection root = asRoot()) {
-      String advice = "holdfast/rollouts/chosen/demo/; grant it read permission";
-      await(() -> logged(Level.INFO).stream().anyMatch(line -> line.contains(advice)));
+      String advice = "permission denied for holdfast/rollouts/chosen/demo/";
+      await(() -> logged(Level.WARNING).stream().anyMatch(line -> line.contains(advice)));
       long revision = root.put("config/demo/greeting", "welcome").revision();
       Supplier<String> report =
           () ->
@@ -168,7 +224,7 @@ class StoreAccessTest extends ApplicationWithStore {
                   .collect(Collectors.joining());
       await(() -> report.get().contains("\"revision\":" + revision + ","));
       assertFalse(report.get().contains("\"id\""), report);
-      assertEquals(1, logged(Level.INFO).stream().filter(line -> line.contains(advice)).count());
+      assertEquals(1, logged(Level.WARNING).stream().filter(line -> line.contains(advice)).count());
     }
   }
 
@@ -220,6 +276,7 @@ class StoreAccessTest extends ApplicationWithStore {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       set("holdfast.config.url", "etcd://127.0.0.1:" + silent.getLocalPort());
       set("holdfast.config.startup-timeout", "6s");
+      set("holdfast.config.busy-timeout", "6s");
       String message = assertThrows(IllegalStateException.class, this::config).getMessage();
       assertTrue(message.contains("Raise holdfast.config.startup-timeout"), message);
     }

@@ -7,7 +7,7 @@ import java.util.Set;
  * order on a dedicated thread; changes that happen while listeners are busy are combined.
  *
  * @param names the properties that have changed, as the store spells them, without rejected ones
- * @param restartRequired those of them that take full effect only after a restart
+ * @param restartRequired those of them that keep their previous values until a restart
  */
 public record ConfigChangedEvent(long revision, Set<String> names, Set<String> restartRequired) {
   /** Takes unmodifiable copies. */

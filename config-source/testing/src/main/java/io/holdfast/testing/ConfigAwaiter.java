@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.ConfigValue;
@@ -68,9 +69,19 @@ final class ConfigAwaiter {
           "@WithConfig sets "
               + name
               + " in the store, but the application "
-              + (found.getSourceName() == null
-                  ? "does not find it: holdfast.config.prefix must be config/ in tests"
-                  : "reads it from " + found.getSourceName() + ", which has a higher ordinal"));
+              + (isOverridden(config, found)
+                  ? "reads it from " + found.getSourceName() + ", which has a higher ordinal"
+                  : "does not use it. If its log says that a restart is required, set the property before"
+                      + " the start, or list it in holdfast.config.live-properties. Otherwise the value is"
+                      + " rejected, or holdfast.config.prefix is not config/"));
     }
+  }
+
+  private static boolean isOverridden(Config config, ConfigValue found) {
+    return StreamSupport.stream(config.getConfigSources().spliterator(), false)
+        .filter(source -> source.getName().startsWith("holdfast["))
+        .allMatch(
+            store ->
+                found.getSourceName() != null && found.getSourceOrdinal() > store.getOrdinal());
   }
 }

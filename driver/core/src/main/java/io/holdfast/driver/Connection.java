@@ -107,12 +107,8 @@ public interface Connection extends AutoCloseable {
    * that is created and deleted again between two batches may be left out.
    *
    * @param ranges at least one; they must not overlap
-   * @throws HoldfastException with state {@code 0A000} if this driver does not support it
    */
-  default Watch watchAll(List<KeyRange> ranges, WatchListener listener) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, "this driver cannot watch several ranges as one");
-  }
+  Watch watchAll(List<KeyRange> ranges, WatchListener listener);
 
   /**
    * Grants a lease and keeps it alive until it is closed.

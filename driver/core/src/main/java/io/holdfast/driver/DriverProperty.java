@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * Every property of a connection: the one list that feeds parsing, the documentation ({@code
- * docs/java/driver-properties.md}) and {@link Driver#properties()}.
+ * docs/reference/settings.md}) and {@link Driver#properties()}.
  *
  * <p>A property may stand in the URL's query or in the {@code Properties} given along with it; the
  * URL wins.
@@ -29,7 +29,7 @@ public enum DriverProperty {
       "passwordFile",
       Kind.PATH,
       "",
-      "File that contains the password. It is reread for each new token, so password"
+      "File with the password on its first line. It is reread for each new token, so password"
           + " rotation needs no restart."),
   /** {@code credentialsProvider}. */
   CREDENTIALS_PROVIDER(

@@ -35,6 +35,8 @@ public enum ErrorReason {
   ROLE_NOT_FOUND,
   /** Authentication cannot be enabled without a user {@code root} that has the root role. */
   ROOT_USER_REQUIRED,
+  /** The change would remove root's access, include the root role, or permit an empty range. */
+  INVALID_AUTH_MANAGEMENT,
   /** A member or the credentials provider did not respond in time; it may only be slow. */
   SLOW_RESPONSE,
   /** A member has refused the connection, because its heap has no room for more. */

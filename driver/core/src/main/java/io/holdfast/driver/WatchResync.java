@@ -30,14 +30,4 @@ public record WatchResync(
     keyValues = List.copyOf(keyValues);
     differences = List.copyOf(differences);
   }
-
-  /** The state of a range in the same store as before. */
-  public WatchResync(
-      long revision,
-      boolean initial,
-      List<KeyValue> keyValues,
-      List<WatchEvent> differences,
-      boolean complete) {
-    this(revision, initial, keyValues, differences, complete, false);
-  }
 }

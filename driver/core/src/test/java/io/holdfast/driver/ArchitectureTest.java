@@ -57,7 +57,8 @@ class ArchitectureTest {
           .resideInAnyPackage(PUBLIC)
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("io.grpc..", "com.google..", "io.holdfast.api..");
+          .resideInAnyPackage(
+              "io.grpc..", "com.google.protobuf..", "com.google.common..", "io.holdfast.api..");
 
   @ArchTest
   static final ArchRule theInsideStaysInside =

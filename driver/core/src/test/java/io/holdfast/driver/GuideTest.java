@@ -24,17 +24,9 @@ import org.junit.jupiter.api.TestFactory;
  */
 @Tag("unit")
 class GuideTest {
-  private static final Path PROJECT = Path.of("..");
+  private static final Path PROJECT = Path.of("../..");
   private static final List<String> PAGES =
-      List.of(
-          "guides/locks.md",
-          "guides/leader-election.md",
-          "guides/service-discovery.md",
-          "java/driver.md",
-          "java/driver-connecting.md",
-          "java/driver-integration.md",
-          "java/driver-administration.md",
-          "java/jdbc.md");
+      List.of("applications/coordination.md", "applications/driver.md");
   private static final Pattern EXAMPLE =
       // ExcerptsTest checks the blocks that name a source file.
       Pattern.compile(
@@ -74,7 +66,7 @@ class GuideTest {
   }
 
   private static Path sourceOf(String testClass) throws IOException {
-    for (String module : List.of("integration-tests/driver", "driver-cdi", "jdbc")) {
+    for (String module : List.of("integration-tests/driver", "driver/cdi", "driver/jdbc")) {
       try (Stream<Path> files = Files.walk(PROJECT.resolve(module).resolve("src/test/java"))) {
         List<Path> sources = files.filter(file -> file.endsWith(testClass + ".java")).toList();
         if (!sources.isEmpty()) {

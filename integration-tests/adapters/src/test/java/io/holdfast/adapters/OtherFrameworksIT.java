@@ -91,7 +91,9 @@ class OtherFrameworksIT extends WithStore {
   }
 
   private JavaProcess start(String framework, String path, String... options) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of(options));
+    // Without a schema by default, so that tests can store values that the application rejects.
+    List<String> arguments = new ArrayList<>(List.of("-Dholdfast.config.publish-schema=false"));
+    arguments.addAll(List.of(options));
     arguments.addAll(List.of("-cp", path, ShopMain.class.getName(), framework, url()));
     return new JavaProcess(JavaProcess.OWN_JAVA, classes, arguments);
   }

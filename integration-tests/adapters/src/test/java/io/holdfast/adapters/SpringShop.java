@@ -78,6 +78,7 @@ final class SpringShop implements Shop {
             .properties(
                 "spring.application.name=shop",
                 "spring.config.import=holdfast:" + url,
+                "holdfast.config.in-tests=enabled",
                 "holdfast.config.startup-timeout=2m",
                 "spring.main.banner-mode=off")
             .run();

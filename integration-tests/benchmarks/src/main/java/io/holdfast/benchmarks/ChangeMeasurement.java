@@ -42,6 +42,7 @@ public final class ChangeMeasurement {
    */
   public static void main(String[] arguments) throws Exception {
     System.setProperty("holdfast.config.keys-max", Integer.toString(2 * KEYS));
+    System.setProperty("holdfast.config.report", "false");
     try (StoreOfJvm store = StoreOfJvm.start()) {
       TestStore keys = TestStore.running().orElseThrow();
       if (arguments[0].equals("clients")) {

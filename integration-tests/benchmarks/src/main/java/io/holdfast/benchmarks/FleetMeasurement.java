@@ -62,6 +62,9 @@ public final class FleetMeasurement {
   public static void main(String[] arguments) throws InterruptedException {
     System.setProperty("holdfast.config.url", arguments[0]);
     System.setProperty("holdfast.config.application", "shop");
+    System.setProperty("holdfast.config.report", "false");
+    System.setProperty("holdfast.config.publish-schema", "false");
+    System.setProperty("holdfast.config.driver.followMembers", "false");
     FleetMeasurement fleet = new FleetMeasurement();
     List<Long> nanos;
     try (Connection writer = Drivers.connect(arguments[0])) {

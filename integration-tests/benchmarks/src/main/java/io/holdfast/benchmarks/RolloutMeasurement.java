@@ -64,7 +64,9 @@ public final class RolloutMeasurement {
   public static void main(String[] arguments) throws InterruptedException {
     System.setProperty("holdfast.config.url", arguments[0]);
     System.setProperty("holdfast.config.application", "shop");
-    System.setProperty("holdfast.config.report", "true");
+    // The class path has target/classes.
+    System.setProperty("holdfast.config.in-dev-mode", "enabled");
+    System.setProperty("holdfast.config.publish-schema", "false");
     List<ProcessHandle> members =
         Stream.of(arguments)
             .skip(4)

@@ -176,6 +176,11 @@ public final class TeamMeasurement {
             "prod",
             "startup-timeout",
             "60s",
+            // The class path has target/classes.
+            "in-dev-mode",
+            "enabled",
+            "publish-schema",
+            "false",
             "report",
             Boolean.toString(reports))
         .forEach((name, value) -> System.setProperty("holdfast.config." + name, value));

@@ -1,5 +1,5 @@
 /**
  * Benchmarks of what the ConfigSource costs an application; run by {@code
- * benchmarks/measure-config.sh}.
+ * integration-tests/benchmarks/measure-config.sh}.
  */
 package io.holdfast.benchmarks;

@@ -106,7 +106,7 @@ enum Client {
   };
 
   /** Of the crate that is built. */
-  private static final int CARGO_MINOR_MIN = 80;
+  private static final int CARGO_MINOR_MIN = 100;
 
   private static final Duration PREPARED_WITHIN = Duration.ofMinutes(8);
 

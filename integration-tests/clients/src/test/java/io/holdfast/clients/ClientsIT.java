@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * itself, one member of Holdfast and three, and must see the same.
  *
  * <p>Settings: {@code holdfast.peer.etcd} (another etcd), {@code holdfast.clients.page} (a file to
- * write the results into, such as {@code docs/reference/compatibility.md}).
+ * write the results into, such as {@code docs/reference/etcd-compatibility.md}).
  */
 @Tag("client")
 @Tag("other-languages")

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The console in a real browser; screenshots are left in {@code target/clients/console}. */
 @Tag("client")
+@Tag("console")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Execution(ExecutionMode.SAME_THREAD)
 class ConsoleIT {
@@ -131,6 +132,15 @@ class ConsoleIT {
     }
   }
 
+  /** These visits leave drafts and applications, so they share a store of their own. */
+  @Test
+  void valuesAreEditedAndMovedWithoutLoss(@TempDir Path folder) {
+    try (Cluster single = Cluster.start(Flavor.HOLDFAST, 1, folder)) {
+      browser.visit("http://" + address(single.member(0)), "editing");
+      browser.visit("http://" + address(single.member(0)), "moving");
+    }
+  }
+
   /** It leaves a draft that waits for approval, so this visit has a store of its own. */
   @Test
   void featureFlagsAreSwitchedAndReviewed(@TempDir Path folder) {
@@ -144,6 +154,22 @@ class ConsoleIT {
   void teamsShareALayer(@TempDir Path folder) {
     try (Cluster single = Cluster.start(Flavor.HOLDFAST, 1, folder)) {
       browser.visit("http://" + address(single.member(0)), "layer-teams");
+    }
+  }
+
+  /** It leaves drafts and deadlines, so this visit has a store of its own. */
+  @Test
+  void onlyPossibleActionsAreOffered(@TempDir Path folder) {
+    try (Cluster single = Cluster.start(Flavor.HOLDFAST, 1, folder)) {
+      browser.visit("http://" + address(single.member(0)), "actions");
+    }
+  }
+
+  /** It leaves many roles and rules, so this visit has a store of its own. */
+  @Test
+  void rootManagesUsersRolesAndTenants(@TempDir Path folder) {
+    try (Cluster single = Cluster.start(Flavor.HOLDFAST, 1, folder)) {
+      browser.visit("http://" + address(single.member(0)), "administration");
     }
   }
 
@@ -212,7 +238,7 @@ class ConsoleIT {
 
   /** The command for the packaged server, with the write check of CONTRIBUTING.md registered. */
   private static List<String> serverWithExampleCheck(Path classes) throws IOException {
-    Path server = Flavor.launcher().resolveSibling("server");
+    Path server = Flavor.launcher().resolveSibling("server/app");
     Path services = Files.createDirectories(classes.resolve("META-INF/services"));
     Files.writeString(
         services.resolve("io.holdfast.server.member.ServerFeature"),
@@ -241,13 +267,25 @@ class ConsoleIT {
   }
 
   @Test
+  void nothingOfASessionOutlastsIt() {
+    visit("sessions", "http://" + address(cluster.member(1)));
+  }
+
+  /** After the visit that waits for the first backup, because this one moves it away. */
+  @Test
   @Order(Order.DEFAULT + 2)
+  void pagesShowWhatIsTrueOrSayThatTheyMayNot() {
+    visit("loading", Long.toString(cluster.member(0).pid()));
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 3)
   void aHundredThousandKeysAreReadOnlyAsFarAsTheyAreShown() {
     visit("many");
   }
 
   @Test
-  @Order(Order.DEFAULT + 3)
+  @Order(Order.DEFAULT + 4)
   void instancesAlarmsAndASilentMemberShow() {
     int follower = cluster.member(2).isLeader() ? 1 : 2;
     cluster.member(follower).kill();

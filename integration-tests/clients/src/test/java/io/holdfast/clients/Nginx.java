@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** nginx in front of a member, with the configuration from the manual. */
 final class Nginx implements AutoCloseable {
-  private static final String PAGE = "docs/operations/reverse-proxy.md";
+  private static final String PAGE = "docs/operate/tls.md";
   private static final Pattern EXAMPLE = Pattern.compile("```nginx\n(.*?)```", Pattern.DOTALL);
   private static final String CONFIGURATION =
       """

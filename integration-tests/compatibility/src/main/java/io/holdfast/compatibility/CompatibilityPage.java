@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** The part of {@code docs/reference/compatibility.md} that a differential run writes. */
+/** The part of {@code docs/reference/etcd-compatibility.md} that a differential run writes. */
 final class CompatibilityPage {
   private static final String BEGIN = "<!-- differential: written by the run, do not edit -->";
   private static final String END = "<!-- differential: end -->";

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * .first} (number of the first script), {@code .script} (a file with one script to run instead),
  * {@code .pairs} (of stores, that take scripts in turns), {@code holdfast.peer.etcd} (another
  * etcd), {@code .page} (a file to write the results into, such as {@code
- * docs/reference/compatibility.md}).
+ * docs/reference/etcd-compatibility.md}).
  */
 @Tag("process")
 class DifferentialIT {

@@ -48,6 +48,12 @@ class DemoCommandIT {
             "setsid", LAUNCHER, "demo", "--client-port=" + Ports.free(), "--http-port=" + httpPort);
     command.command().addAll(List.of(options));
     command.environment().put("HOLDFAST_OPTS", "-Djava.io.tmpdir=" + folder);
+    // The settings of the user's own application must not reach the demo's.
+    Files.createDirectories(folder.resolve("config"));
+    Files.writeString(
+        folder.resolve("config/application.properties"), "holdfast.config.application=shop\n");
+    command.environment().put("HOLDFAST_CONFIG_PREFIX", "elsewhere/");
+    command.directory(folder.toFile());
     demo = command.redirectErrorStream(true).redirectOutput(output.toFile()).start();
   }
 
@@ -196,6 +202,7 @@ class DemoCommandIT {
     assertEquals(0, demo.exitValue(), this::output);
     assertTrue(output().contains("the readiness check navigable is down"), this::output);
     assertPrintsReadmeLine("drain: ", output().replaceAll("demo-\\d", "demo-1"));
+    assertFalse(output().contains("restart"), this::output);
     assertFalse(output().matches("(?s).*\n(WARNING|ERROR): .*"), this::output);
     List<String> depths =
         output()
@@ -254,7 +261,7 @@ class DemoCommandIT {
 
   private List<Path> dataFolders() throws IOException {
     try (Stream<Path> entries = Files.list(folder)) {
-      return entries.filter(Files::isDirectory).toList();
+      return entries.filter(one -> Files.isDirectory(one) && !one.endsWith("config")).toList();
     }
   }
 

@@ -80,8 +80,8 @@ class LiveChangeIT {
   @Test
   void everyWayToInjectFollows() throws Exception {
     assertTrue(
-        Files.readAllLines(Path.of("../../docs/java/config-source.md")).stream()
-            .anyMatch(line -> line.matches("\\| Quarkus [0-9., ]+\\|( ✓ \\|){5} JAR \\|")),
+        Files.readAllLines(Path.of("../../docs/applications/setup.md")).stream()
+            .anyMatch(line -> line.matches("\\| Quarkus [0-9., ]+\\| JAR \\|")),
         "the page says otherwise");
     Path saved = directory.resolve("demo.saved");
     // Without a schema, the store passes on the invalid value below, and the application rejects

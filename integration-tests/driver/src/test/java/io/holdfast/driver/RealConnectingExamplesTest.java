@@ -21,12 +21,10 @@ class RealConnectingExamplesTest {
   void severalMembers() {
     try (RealStore store = RealStore.borrow()) {
       String members = store.endpoint();
-      // example
       String url = "etcd://" + members + "/shop?targetServerType=preferFollower&followMembers=true";
       try (Connection connection = Drivers.connect(url)) {
         connection.put("greeting", "hello");
       }
-      // end
       try (Connection connection = Drivers.connect(store.url())) {
         assertEquals("hello", connection.get("shop/greeting").orElseThrow().value().asUtf8());
       }
@@ -62,7 +60,6 @@ class RealConnectingExamplesTest {
   @Test
   void passwordFromTheApplication(@TempDir Path vault) throws Exception {
     Files.writeString(vault.resolve("shop"), "s3cret\n");
-    // example
     // Public, and listed in META-INF/services/io.holdfast.driver.CredentialsProvider
     class Vault implements CredentialsProvider {
       @Override
@@ -70,7 +67,6 @@ class RealConnectingExamplesTest {
         return Files.readString(vault.resolve(user)).strip();
       }
     }
-    // end
     assertEquals("s3cret", new Vault().password("shop"));
   }
 }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The examples of docs/java/driver.md, on a real store. {@link GuideTest} holds the page to them.
+ * The examples of docs/applications/driver.md, on a real store. {@code GuideTest} compares them
+ * with the page.
  */
 @Tag("process")
 class RealExamplesTest {
@@ -79,13 +80,11 @@ class RealExamplesTest {
   @Test
   void withoutBlocking() throws Exception {
     store.put("stock/apples", "3");
-    // example
     CompletionStage<Long> version =
         store
             .async()
             .get("stock/apples")
             .thenApply(apples -> apples.map(KeyValue::version).orElse(0L));
-    // end
     assertEquals(1, version.toCompletableFuture().get(10, TimeUnit.SECONDS));
   }
 

@@ -73,15 +73,19 @@ public final class OperationsGuide implements AutoCloseable {
    * @return what the commands printed
    */
   public String walk(String page, String heading, Map<String, String> variables) {
+    return run(heading, commandsOf(page, heading), variables);
+  }
+
+  /**
+   * Runs commands that no page shows, in the same way as those of a section.
+   *
+   * @param title names the commands if they fail
+   * @return what the commands printed
+   */
+  public String run(String title, String commands, Map<String, String> variables) {
     Path pids = directory.resolve("walk-" + ++walks + ".pids");
     // A command that fails ends the walk; whatever was started in the background is noted.
-    String script =
-        "set -eu; trap 'jobs -p > "
-            + pids
-            + "' EXIT\ncd "
-            + root
-            + "\n"
-            + commandsOf(page, heading);
+    String script = "set -eu; trap 'jobs -p > " + pids + "' EXIT\ncd " + root + "\n" + commands;
     Map<String, String> environment = new LinkedHashMap<>(variables);
     environment.put("PATH", root + ":" + variables.getOrDefault("PATH", System.getenv("PATH")));
     environment.put("ETCDCTL_API", "3");
@@ -94,7 +98,7 @@ public final class OperationsGuide implements AutoCloseable {
       Programs.Outcome outcome = Programs.run(List.of("bash", "-c", script), environment, PATIENCE);
       if (outcome.exitCode() != 0) {
         throw new AssertionError(
-            "walking \"" + heading + "\" failed:\n" + outcome.out() + outcome.err());
+            "walking \"" + title + "\" failed:\n" + outcome.out() + outcome.err());
       }
       return outcome.out();
     } finally {

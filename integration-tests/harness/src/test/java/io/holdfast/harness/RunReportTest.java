@@ -38,10 +38,14 @@ class RunReportTest {
 
   @Test
   void readsOnlyTheReportsOfThisRun() throws IOException {
-    write("store/target/failsafe-reports", "a.b.SlowIT(etcd)", "1,234.5", BEGIN.plusSeconds(1));
-    write("raft/target/surefire-reports", "a.b.OldTest", "9", BEGIN.minusSeconds(1));
+    write(
+        "server/store/target/failsafe-reports",
+        "a.b.SlowIT(etcd)",
+        "1,234.5",
+        BEGIN.plusSeconds(1));
+    write("server/raft/target/surefire-reports", "a.b.OldTest", "9", BEGIN.minusSeconds(1));
     assertEquals(
-        List.of(new TestClass("store", "SlowIT(etcd)", 1234.5)),
+        List.of(new TestClass("server/store", "SlowIT(etcd)", 1234.5)),
         RunReport.testClasses(folder, BEGIN));
   }
 

@@ -28,9 +28,11 @@ final class Application {
   private final Example example;
   private final Path folder;
   private final Path settings;
+  private final Path secrets;
   private final List<Instance> instances = new ArrayList<>();
 
-  Application(Example example, Path folder, String printedLines) throws IOException {
+  Application(Example example, Path folder, String printedLines, Path secrets) throws IOException {
+    this.secrets = secrets;
     this.example = example;
     this.folder = folder;
     Files.createDirectories(runtimeFolder());
@@ -57,6 +59,7 @@ final class Application {
 
   Map<String, String> environment() {
     return Map.of(
+        "HOLDFAST_SECRETS_DIR", secrets.toString(),
         "HOME", home().toString(),
         "XDG_CACHE_HOME", home().resolve(".cache").toString(),
         "XDG_CONFIG_HOME", home().resolve(".config").toString(),

@@ -62,6 +62,7 @@ final class Journey implements AutoCloseable {
     root.run(
         "for user in erin avi olga; do holdfast user add $user --new-password-file password; done");
     root.run("holdfast application create platform --require-approval prod");
+    removeCanary("platform");
     root.run(
         "holdfast user grant-role erin platform-editors; holdfast user grant-role avi platform-approvers");
     for (Example example : Example.values()) {
@@ -73,12 +74,22 @@ final class Journey implements AutoCloseable {
       root.run("holdfast user grant-role erin " + name + "-editors");
       root.run("holdfast user grant-role avi " + name + "-approvers");
       root.run("holdfast user grant-role olga " + name + "-on-call");
-      applications.put(example, new Application(example, folder.resolve(name), lines));
+      removeCanary(name);
+      applications.put(
+          example,
+          new Application(example, folder.resolve(name), lines, folder.resolve("secrets")));
       if (example == Example.QUARKUS) {
         CoordinationSteps.addTicks(application(example).project());
       }
       application(example).maven("package", "-DskipTests");
     }
+  }
+
+  /** The default canary would add a minute to each change. */
+  private void removeCanary(String application) {
+    root.run(
+        "holdfast approval require config/%1$s,prod/ --role %1$s-approvers --stages ''"
+            .formatted(application));
   }
 
   Application application(Example example) {
@@ -117,12 +128,19 @@ final class Journey implements AutoCloseable {
     return draft;
   }
 
+  /** Lets the approver review a draft, and approve it with the ID that the review has printed. */
+  void approve(String draft) {
+    approver.run(
+        "holdfast draft approve %1$s --id \"$(holdfast draft diff %1$s | sed -n 's/.*(ID \\(.*\\))$/\\1/p')\""
+            .formatted(draft));
+  }
+
   /**
    * Lets the approver approve a draft, and the editor start it. Without options, it is published at
    * once.
    */
   void approveAndStart(String draft, String... options) {
-    approver.run("holdfast draft approve " + draft);
+    approve(draft);
     editor.run("holdfast rollout start " + draft + " " + String.join(" ", options));
   }
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * writes the values that it expects, so it can also run alone, and it may leave processes stopped.
  */
 @Tag("process")
+@Tag("journey")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class JourneyIT {
   private static final Predicate<String> RESTART_REQUIRED =
@@ -127,6 +128,12 @@ class JourneyIT {
     journey.instance(example).awaitResponse("/greeting", "ahoy");
   }
 
+  @Order(35)
+  @Test
+  void aValueThatFailsRequestsIsRolledBackWhileHealthStaysUp() {
+    new ErrorSteps(journey).rollOutAValueThatFailsRequests();
+  }
+
   @Order(40)
   @ParameterizedTest
   @EnumSource
@@ -150,7 +157,7 @@ class JourneyIT {
       journey.instance(example).awaitLog("published the schema");
     }
     String draft = journey.propose(Example.SPRING, "workers=3");
-    journey.approver.run("holdfast draft approve " + draft);
+    journey.approve(draft);
     journey.visit("journey", Journey.PASSWORD, "welcome", draft);
     journey.editor.run("holdfast draft delete " + draft);
     for (Example example : Example.values()) {

@@ -21,7 +21,7 @@ record TeamSteps(Journey journey) {
           """
     holdfast schema secrets config/shop/ times
           printf 'times=3\\ngreeting=promoted\\ndb.password=hunter\\n' > dev.properties
-    holdfast import config/shop,dev dev.properties
+    holdfast import config/shop,dev dev.properties --yes
     holdfast copy config/shop,dev config/shop,prod --draft promotion -m 'Tried in dev'
     """);
       Matcher link =
@@ -44,7 +44,7 @@ record TeamSteps(Journey journey) {
                 + Journey.PASSWORD
                 + " 'https://"
                 + journey.members.get(0).address()
-                + "/api/v1/properties?application=shop&profile=dev&format=env'");
+                + "/api/v1/properties?application=shop&profile=dev&format=env&noSecrets=true'");
     assertTrue(values.contains("GREETING='promoted'\n") && !values.contains("hunter"), values);
   }
 

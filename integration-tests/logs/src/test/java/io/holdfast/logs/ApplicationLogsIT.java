@@ -45,6 +45,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What the packaged jars write to an application's log, with the root logger at its finest. */
 @Tag("process")
 class ApplicationLogsIT {
+  private static final Map<String, String> FOLDERS =
+      Map.of(
+          "driver",
+          "driver/core",
+          "driver-cdi",
+          "driver/cdi",
+          "jdbc",
+          "driver/jdbc",
+          "config-source",
+          "config-source/microprofile",
+          "spring-boot-starter",
+          "config-source/spring");
+
   /** The password and every value begin with it, so a truncated one is found too. */
   private static final String SECRET = "zqsecret";
 
@@ -103,7 +116,8 @@ class ApplicationLogsIT {
       String module = name.replace("-all", "");
       String version = System.getProperty("holdfast.version") + name.substring(module.length());
       return Flavor.launcher()
-          .resolveSibling("%s/target/holdfast-%s-%s.jar".formatted(module, module, version))
+          .resolveSibling(
+              "%s/target/holdfast-%s-%s.jar".formatted(FOLDERS.get(module), module, version))
           .toString();
     }
   }

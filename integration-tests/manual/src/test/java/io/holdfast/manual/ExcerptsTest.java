@@ -24,10 +24,12 @@ class ExcerptsTest {
       Pattern.compile("(?s)<!-- source: (\\S+) -->\\s+```\\w+(.*?)```");
 
   @Test
-  void theGuidesShowTheTestedCode() throws IOException {
+  void theManualShowsTheTestedCode() throws IOException {
     List<MatchResult> excerpts = new ArrayList<>();
-    for (Path page : filesBelow("../../docs/guides")) {
-      excerpts.addAll(EXCERPT.matcher(Files.readString(page)).results().toList());
+    for (Path page : filesBelow("../../docs")) {
+      if (page.toString().endsWith(".md")) {
+        excerpts.addAll(EXCERPT.matcher(Files.readString(page)).results().toList());
+      }
     }
     assertFalse(excerpts.isEmpty());
     List<Path> sources = new ArrayList<>(filesBelow("../guides/quarkus/src"));

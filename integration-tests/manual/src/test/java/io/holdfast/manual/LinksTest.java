@@ -82,7 +82,7 @@ class LinksTest {
   @Test
   void reportsUnlistedPagesOnly() throws IOException {
     write(DOCS + "README.md", "[page](java/listed.md#top) [directory](adr/)");
-    for (String page : List.of("java/listed.md", "java/unlisted.md", "adr/1.md", "moved.md")) {
+    for (String page : List.of("java/listed.md", "java/unlisted.md", "adr/1.md")) {
       write(DOCS + page, "# Top");
     }
     assertEquals(List.of(DOCS + "java/unlisted.md"), new Manual(example).pagesMissingFromIndex());

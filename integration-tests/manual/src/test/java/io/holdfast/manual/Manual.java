@@ -24,9 +24,9 @@ final class Manual {
   private static final Pattern PAGE_PATH =
       Pattern.compile("\\bdocs/[\\w./-]+\\.md\\b(#[\\w-]+)?|\\bdocs/adr/(\\d{4})");
 
-  /** Build output, dependencies, data directories and the hidden directories of tools. */
+  /** Build output, dependencies, records of releases, data directories and tools' directories. */
   private static final Pattern IGNORED_DIRECTORY =
-      Pattern.compile("target|node_modules|.*\\.(holdfast|etcd)|\\.(?!ci$).*");
+      Pattern.compile("target|node_modules|records|.*\\.(holdfast|etcd)|\\.(?!ci$).*");
 
   private static final long SOURCE_BYTES_MAX = 1 << 20;
 
@@ -102,10 +102,7 @@ final class Manual {
     return broken;
   }
 
-  /**
-   * Pages that the index does not link to, either directly or by their directory. The pages beside
-   * the index are exempt: they only redirect from paths that releases have printed.
-   */
+  /** Pages that the index does not link to, either directly or by their directory. */
   List<String> pagesMissingFromIndex() {
     Path index = docs.resolve("README.md");
     Set<Path> listed =
@@ -114,7 +111,7 @@ final class Manual {
             .map(link -> target(index, link))
             .collect(Collectors.toSet());
     return pages.keySet().stream()
-        .filter(file -> file.startsWith(docs) && !file.getParent().equals(docs))
+        .filter(file -> file.startsWith(docs) && !file.equals(index))
         .filter(file -> !listed.contains(file) && !listed.contains(file.getParent()))
         .map(this::relative)
         .toList();

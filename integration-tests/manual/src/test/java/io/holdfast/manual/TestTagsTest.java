@@ -56,7 +56,14 @@ class TestTagsTest {
           "everyday",
           "everyday-commands",
           "monitoring-and-frameworks",
-          "long-rollouts");
+          "long-rollouts",
+          "application-rollouts",
+          "framework-changes",
+          "spring-features",
+          "journey",
+          "console",
+          "overload",
+          "member-operations");
   private static final Set<String> FOR_SIMULATIONS = Set.of("thorough", "once");
 
   @Test

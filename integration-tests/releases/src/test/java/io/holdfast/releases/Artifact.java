@@ -5,22 +5,23 @@ import java.util.List;
 
 /** The Maven artifacts that reach applications. */
 enum Artifact {
-  API("api", "holdfast-api"),
-  DRIVER("driver", "holdfast-driver"),
-  DRIVER_CDI("driver-cdi", "holdfast-driver-cdi"),
-  JDBC("jdbc", "holdfast-jdbc"),
-  CONFIG_SOURCE("config-source", "holdfast-config-source"),
-  SPRING_BOOT_STARTER("spring-boot-starter", "holdfast-spring-boot-starter"),
-  TESTING("testing", "holdfast-testing"),
-  QUARKUS("quarkus/runtime", "holdfast-quarkus"),
-  QUARKUS_DEPLOYMENT("quarkus/deployment", "holdfast-quarkus-deployment"),
-  COORDINATION("coordination", "holdfast-coordination"),
-  ADAPTER_COMMON("adapters/common", "holdfast-adapter-common"),
-  SHEDLOCK("adapters/shedlock", "holdfast-shedlock"),
-  QUARKUS_SCHEDULER("adapters/quarkus-scheduler", "holdfast-quarkus-scheduler"),
-  STORK("adapters/stork", "holdfast-stork"),
-  SPRING_CLOUD_DISCOVERY("adapters/spring-cloud-discovery", "holdfast-spring-cloud-discovery"),
-  OPENFEATURE("adapters/openfeature", "holdfast-openfeature");
+  API("driver/api", "holdfast-api"),
+  DRIVER("driver/core", "holdfast-driver"),
+  DRIVER_CDI("driver/cdi", "holdfast-driver-cdi"),
+  JDBC("driver/jdbc", "holdfast-jdbc"),
+  CONFIG_SOURCE("config-source/microprofile", "holdfast-config-source"),
+  SPRING_BOOT_STARTER("config-source/spring", "holdfast-spring-boot-starter"),
+  TESTING("config-source/testing", "holdfast-testing"),
+  QUARKUS("config-source/quarkus/runtime", "holdfast-quarkus"),
+  QUARKUS_DEPLOYMENT("config-source/quarkus/deployment", "holdfast-quarkus-deployment"),
+  COORDINATION("driver/coordination", "holdfast-coordination"),
+  ADAPTER_COMMON("config-source/adapters/common", "holdfast-adapter-common"),
+  SHEDLOCK("config-source/adapters/shedlock", "holdfast-shedlock"),
+  QUARKUS_SCHEDULER("config-source/adapters/quarkus-scheduler", "holdfast-quarkus-scheduler"),
+  STORK("config-source/adapters/stork", "holdfast-stork"),
+  SPRING_CLOUD_DISCOVERY(
+      "config-source/adapters/spring-cloud-discovery", "holdfast-spring-cloud-discovery"),
+  OPENFEATURE("config-source/adapters/openfeature", "holdfast-openfeature");
 
   static final List<Artifact> ADAPTERS =
       List.of(SHEDLOCK, QUARKUS_SCHEDULER, STORK, SPRING_CLOUD_DISCOVERY, OPENFEATURE);

@@ -99,7 +99,8 @@ record Build(Path root) {
     synchronized (CLIENT_JARS) {
       if (!CLIENT_JARS.containsKey(root)) {
         // The test classes run at the same time, each in its own JVM.
-        Path jar = root.resolve("server/target/releases-" + ProcessHandle.current().pid() + ".jar");
+        Path jar =
+            root.resolve("server/app/target/releases-" + ProcessHandle.current().pid() + ".jar");
         jar.toFile().deleteOnExit();
         Process merge =
             new ProcessBuilder(java(), "-cp", join(serverJars()), CLIENT_JAR, jar.toString())
@@ -119,7 +120,8 @@ record Build(Path root) {
   List<Path> serverJars() throws IOException {
     List<Path> jars = new ArrayList<>();
     for (String folder : List.of("quarkus", "app", "lib/boot", "lib/main")) {
-      try (Stream<Path> files = Files.list(root.resolve("server/target/quarkus-app/" + folder))) {
+      try (Stream<Path> files =
+          Files.list(root.resolve("server/app/target/quarkus-app/" + folder))) {
         files.filter(file -> file.toString().endsWith(".jar")).sorted().forEach(jars::add);
       }
     }

@@ -52,7 +52,7 @@ final class ClassPaths {
   static Facts of(Build build, Path directory) throws IOException {
     Path repository = directory.resolve("repository");
     publish(build, "holdfast-parent", build.root().resolve("pom.xml"), repository);
-    publish(build, "holdfast-bom", build.root().resolve("bom/pom.xml"), repository);
+    publish(build, "holdfast-bom", build.root().resolve("config-source/bom/pom.xml"), repository);
     for (Artifact artifact : Artifact.values()) {
       publish(build, artifact.id(), build.pom(artifact), repository);
     }

@@ -61,7 +61,15 @@ class MigrationIT {
       Step step = Step.parse(line, word -> word);
       if (step.verb().equals("start")) {
         String member = step.arguments().get(0);
-        String level = "GET /metrics @match=^" + LEVEL + " @at=" + member + " #" + steps.size();
+        String level =
+            "GET /metrics @match=^"
+                + LEVEL
+                + " @until="
+                + LEVEL
+                + ".13 @at="
+                + member
+                + " #"
+                + steps.size();
         steps.add(level);
         levels.add(level);
       }
@@ -70,7 +78,7 @@ class MigrationIT {
     String report = run.compare(commit + "/scenarios/data", content, breaks);
     if (report.isEmpty()) {
       for (String level : levels) {
-        assertEquals(LEVEL + " 11", run.found().get(level).at("/lines/0").asText(), level);
+        assertEquals(LEVEL + " 13", run.found().get(level).at("/lines/0").asText(), level);
       }
     }
     return report;

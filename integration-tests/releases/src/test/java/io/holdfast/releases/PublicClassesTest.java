@@ -42,7 +42,7 @@ class PublicClassesTest {
   private static void addClass(Build build, String name, int access) throws IOException {
     ClassWriter type = new ClassWriter(0);
     type.visit(Opcodes.V17, access, name, null, "java/lang/Object", null);
-    Path file = build.root().resolve("spring-boot-starter/target/classes/" + name + ".class");
+    Path file = build.root().resolve("config-source/spring/target/classes/" + name + ".class");
     Files.createDirectories(file.getParent());
     Files.write(file, type.toByteArray());
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/operations/accidents.md beside a pinned application. */
+/** Runs the commands of docs/applications/outages.md beside a pinned application. */
 @Tag("process")
 @Tag("application-guides")
 class AccidentsGuideIT {
@@ -37,7 +37,7 @@ class AccidentsGuideIT {
   @Test
   void theExamplesBringTheValuesBack() throws IOException {
     List<PageExample> examples =
-        PageExample.allOf(Files.readString(ROOT.resolve("docs/operations/accidents.md")));
+        PageExample.allOf(Files.readString(ROOT.resolve("docs/applications/outages.md")));
     assertEquals(5, examples.size());
     try (RealStore store = RealStore.borrow();
         Connection connection = Drivers.connect(store.url() + "?requestTimeout=2m")) {

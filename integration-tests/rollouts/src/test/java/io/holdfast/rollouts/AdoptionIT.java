@@ -58,11 +58,7 @@ class AdoptionIT {
             "HOLDFAST_CONFIG_LOCAL_CACHE",
             "true",
             "HOLDFAST_CONFIG_PUBLISH_SCHEMA",
-            "true",
-            "HOLDFAST_CONFIG_DRIVER_FOLLOWMEMBERS",
-            "true",
-            "HOLDFAST_CONFIG_IN_TESTS",
-            "disabled"));
+            "true"));
   }
 
   @AfterEach
@@ -132,7 +128,7 @@ class AdoptionIT {
 
   /** The class path of these processes has a folder {@code target/classes}. */
   @Test
-  void devModeWritesNothingAndNeedsNoStore() throws IOException {
+  void devModeRecordsNoStart() throws IOException {
     startStore(1);
     variables.putAll(
         Map.of(
@@ -145,19 +141,6 @@ class AdoptionIT {
     long before = store.put("other", "").revision();
     runs(Shop.MODE_LINE + "first");
     assertEquals(before + 1, store.put("other", "").revision());
-
-    cluster.member(0).kill();
-    variables.put("MODE", "local");
-    runs("starting without them");
-    variables.put("HOLDFAST_CONFIG_DRIVER_USER", "shop");
-    runs("dev mode continues without the stored values");
-  }
-
-  @Test
-  void aProfileWithoutAUrlGivesAWarning() throws IOException {
-    startStore(1);
-    variables.putAll(Map.of("HOLDFAST_CONFIG_URL", "", "MODE", "local"));
-    runs("WARNING: Holdfast config source is off");
   }
 
   @Test

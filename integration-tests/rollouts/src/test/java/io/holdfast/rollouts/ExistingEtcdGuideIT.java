@@ -1,6 +1,7 @@
 package io.holdfast.rollouts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.harness.Await;
@@ -21,8 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the guide to the libraries on etcd, with authentication and a real application. */
 @Tag("process")
+@Tag("application-rollouts")
 class ExistingEtcdGuideIT {
-  private static final String PAGE = "guides/existing-etcd.md";
+  private static final String PAGE = "migrate/etcd.md";
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   @TempDir private Path folder;
@@ -50,8 +52,8 @@ class ExistingEtcdGuideIT {
           Map.of(
               "HOLDFAST_CONFIG_PROFILE",
               "prod",
-              "HOLDFAST_CONFIG_REPORT",
-              "false",
+              "HOLDFAST_CONFIG_PUBLISH_SCHEMA",
+              "",
               "HOLDFAST_CONFIG_DRIVER_PASSWORD",
               "secret");
       try (ShopProcess shop =
@@ -59,6 +61,7 @@ class ExistingEtcdGuideIT {
         Await.until(() -> shop.has("normal"), PATIENCE, shop::log);
         guide.walk(PAGE, "Change a value", root);
         Await.until(() -> shop.has("fast"), PATIENCE, shop::log);
+        assertFalse(shop.log().contains("permission"), shop::log);
       }
     }
   }

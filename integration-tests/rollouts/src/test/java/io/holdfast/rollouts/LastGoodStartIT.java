@@ -67,6 +67,7 @@ class LastGoodStartIT {
   @Test
   void fromTheCacheAloneOnEtcd() throws IOException {
     variables.put("HOLDFAST_CONFIG_SAVED_VALUES", folder.resolve("saved").toString());
+    variables.put("HOLDFAST_CONFIG_REPORT", "true");
     try (Cluster store =
             Cluster.start(Flavor.ETCD, 1, Files.createDirectory(folder.resolve("store")));
         Connection root = Drivers.connect("etcd://" + store.endpoints() + "?requestTimeout=1m")) {

@@ -58,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a rollout does to the application in this JVM. Its stage bakes until the test ends it. */
 @Tag("process")
+@Tag("application-rollouts")
 class OneInstanceIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Plan PLAN = new Plan("100%", Duration.ofHours(1), PATIENCE);

@@ -72,7 +72,7 @@ class RolloutGuideIT {
   @Test
   void theExamplesPrintWhatThePageSays() throws IOException {
     List<PageExample> examples =
-        PageExample.allOf(Files.readString(ROOT.resolve("docs/getting-started/rollouts.md")));
+        PageExample.allOf(Files.readString(ROOT.resolve("docs/changes/roll-out.md")));
     assertTrue(Files.writeString(folder.resolve("kubectl"), KUBECTL).toFile().setExecutable(true));
     Files.writeString(folder.resolve("password"), "a long secret\n");
     try (Cluster cluster = Cluster.start(Flavor.HOLDFAST, 1, folder.resolve("store"))) {

@@ -36,7 +36,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("process")
 class SecuredApplicationsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
-  private static final String PAGE = "security/applications.md";
+  private static final String PAGE = "operate/access.md";
+  private static final String APPROVED_ROLLOUT =
+      """
+      as() {
+        HOLDFAST_CERT="$CERTS/clients/$1.pem" HOLDFAST_KEY="$CERTS/clients/$1.key" holdfast "${@:2}"
+      }
+      ID=$(as ann draft create faster --application orders --profile prod --set mode=fast -w json |
+        jq -r .draft_id)
+      as bob draft diff "faster@$ID"
+      as bob draft approve "faster@$ID"
+      as ann rollout start faster --stages 100% --bake 1s --wait
+      """;
 
   @TempDir private Path folder;
   private final List<Integer> ports = Ports.free(2);
@@ -73,9 +84,9 @@ class SecuredApplicationsIT {
             "HOLDFAST_KEY",
             file("admin.key")));
     try (OperationsGuide guide = new OperationsGuide(folder)) {
-      guide.walk("security/securing-a-cluster.md", "Use client certificates instead", anybody);
-      guide.walk("getting-started/rollouts.md", "Prepare the application", admin);
-      guide.walk(PAGE, "Set up a team", admin);
+      guide.walk("operate/install.md", "Use client certificates instead", anybody);
+      guide.walk("changes/roll-out.md", "Prepare the application", admin);
+      guide.walk(PAGE, "Limit a team to one profile", admin);
       try (Connection root = Drivers.connect(url("admin") + "&user=root&passwordFile=" + password);
           Connection ann = Drivers.connect(url("ann"))) {
         root.put("config/application/mode", "normal");
@@ -90,8 +101,8 @@ class SecuredApplicationsIT {
               PATIENCE,
               () -> shop.log() + orders.log());
 
-          guide.walk(PAGE, "Require approval", admin);
-          String printed = guide.walk(PAGE, "Roll out a change", anybody);
+          guide.walk(PAGE, "Name the approvers", admin);
+          String printed = guide.run("an approved rollout", APPROVED_ROLLOUT, anybody);
           assertTrue(printed.endsWith("faster: completed\n"), printed);
           assertEquals(List.of("normal", "slow", "fast"), orders.modes());
           neverGetsAnEffectThatWasNotApproved(root, ann, orders);
@@ -124,7 +135,11 @@ class SecuredApplicationsIT {
     rollouts.create(
         Draft.of("inherit", "config/orders/", "", KeyChange.delete("config/orders,prod/mode")));
     try (Connection bob = Drivers.connect(url("bob"))) {
-      Administration.of(bob).rollouts().approve("inherit", "");
+      Administration.of(bob)
+          .rollouts()
+          .approve(
+              "inherit",
+              Administration.of(bob).rollouts().get("inherit").orElseThrow().draft().id());
     }
     List<Runnable> changes = List.of(() -> root.put(base, "unseen"), lease::close);
     for (Runnable change : changes) {

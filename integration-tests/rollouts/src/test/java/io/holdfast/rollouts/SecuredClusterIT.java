@@ -26,9 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The guide to {@code holdfast init}, with folders in place of hosts, and the loss of data. */
 @Tag("process")
+@Tag("operations-guides")
 class SecuredClusterIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final String PAGE = "security/securing-a-cluster.md";
+  private static final String PAGE = "operate/install.md";
+  private static final String TLS = "operate/tls.md";
   private static final List<String> HOSTS = List.of("n1", "n2", "n3", "n4");
 
   /** {@code packages.sh secured} runs the real installation, under systemd. */
@@ -38,7 +40,7 @@ class SecuredClusterIT {
       cd "$WORK"
       export HOLDFAST_BUILD=never HOLDFAST_DIAL_TIMEOUT=60s HOLDFAST_COMMAND_TIMEOUT=60s
       export HOLDFAST_OPTS='-Xmx256m -XX:TieredStopAtLevel=1'
-      INSTALL_MEMBER=$ROOT/packaging/install-member
+      INSTALL_MEMBER=$ROOT/src/main/packaging/install-member
       . "$ROOT/integration-tests/year/hosts.sh"
       logged() { timeout 240 sh -c "until grep -q '$1' $2; do sleep 0.2; done" || { cat $2; false; }; }
       [ ! -d cluster ] || . cluster/admin/env.sh
@@ -59,14 +61,15 @@ class SecuredClusterIT {
   void theGuideLeadsToAnApplicationAndTheClusterSurvivesLostData() throws IOException {
     run(commands(PAGE, "Set up three members").replace("holdfast init n1 n2 n3", init()));
     doctorFindsACertificateFromAnotherCa();
-    run(commands(PAGE, "Renew the certificates"));
+    run(commands(TLS, "Renew the certificates"));
     run("cp -R cluster outdated; holdfast cluster rotate-key");
     run(commands(PAGE, "Rotate the encryption key"));
     assertEquals(2, Files.readAllLines(folder.resolve("n1/encryption-keys")).size());
     run("refused 'keys that the folder lacks' holdfast cluster renew --directory outdated");
     run(
         "holdfast cluster rotate-ca trust; refused 'previous step' holdfast cluster rotate-ca issue");
-    run("copy n1 n2 n3\n" + commands(PAGE, "Switch to the new CAs"));
+    run("cp cluster/admin/ca.pem secrets/shop-ca.pem");
+    run("copy n1 n2 n3\n" + commands(TLS, "Switch to the new CAs"));
     run("refused 'does not know' holdfast cluster renew --directory outdated --timeout 1s");
     anApplicationReceivesAPut();
     String findings = run("holdfast doctor --config-file n1/holdfast.yaml");
@@ -82,6 +85,17 @@ class SecuredClusterIT {
     run("! grep -r confidential n1 n2 n3 backup.db");
     oneMemberIsReplaced();
     allMembersAreRestored();
+  }
+
+  @Test
+  void theTrialOnOneMachineEndsWithAConnectedShell() {
+    run(
+        commands(PAGE, "Try three members on one machine")
+            .replaceFirst("holdfast init .*", init())
+            // So that killAll finds the members.
+            .replace("& done", "& echo $! > $member.pid; done"));
+    assertEquals("hello\n", run("holdfast get greeting --print-value-only"));
+    assertEquals("401", status("/api/v1/keys/greeting"));
   }
 
   @Test
@@ -115,7 +129,13 @@ class SecuredClusterIT {
         new ShopProcess(
             folder.resolve("shop"),
             "",
-            Map.of("HOLDFAST_CONFIG_URL", url, "MP_CONFIG_PROFILE", "prod"))) {
+            Map.of(
+                "HOLDFAST_CONFIG_URL",
+                url,
+                "MP_CONFIG_PROFILE",
+                "prod",
+                "HOLDFAST_SECRETS_DIR",
+                folder.resolve("secrets").toString()))) {
       Await.until(() -> shop.has("normal"), PATIENCE, shop::log);
       run("holdfast put config/shop/mode confidential");
       Await.until(() -> shop.has("confidential"), PATIENCE, shop::log);
@@ -157,9 +177,7 @@ class SecuredClusterIT {
     assertTrue(command.find(), refusal);
     assertTrue(command.group(1).matches(".* n1=[^,]+,n2=[^,]+,n4=[^,]+"), refusal);
     run(command.group(1).replace("BACKUP", "backup.db"));
-    run(
-        commands("operations/backup-and-restore.md", "Restoring from a backup")
-            .replace("n3", "n4"));
+    run(commands("operate/recover.md", "Restoring from a backup").replace("n3", "n4"));
     assertEquals("401", status("/api/v1/keys/config/shop/mode"));
     assertEquals(
         "confidential\n",

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -25,6 +26,17 @@ final class ShopProcess implements AutoCloseable {
 
   ShopProcess(Path folder, String endpoints, Map<String, String> variables, Class<?> main)
       throws IOException {
+    this(folder, usualVariables(folder, endpoints, variables), main);
+  }
+
+  /** Returns a shop that has none of the usual variables, so that its files decide. */
+  static ShopProcess withOwnSettings(Path folder, Map<String, String> variables)
+      throws IOException {
+    return new ShopProcess(folder, variables, Shop.class);
+  }
+
+  private ShopProcess(Path folder, Map<String, String> variables, Class<?> main)
+      throws IOException {
     this.folder = Files.createDirectories(folder);
     ProcessBuilder command =
         new ProcessBuilder(
@@ -35,24 +47,6 @@ final class ShopProcess implements AutoCloseable {
             "-cp",
             System.getProperty("java.class.path") + File.pathSeparator + folder,
             main.getName());
-    command
-        .environment()
-        .putAll(
-            Map.of(
-                "HOLDFAST_CONFIG_URL",
-                "etcd://" + endpoints + "?watchReturn=100ms&backoffMin=100ms&backoffMax=1s",
-                "HOLDFAST_CONFIG_APPLICATION",
-                "shop",
-                "HOLDFAST_CONFIG_REPORT",
-                "true",
-                "HOLDFAST_CONFIG_INSTANCE",
-                name(),
-                "HOLDFAST_CONFIG_LABELS",
-                "tier=web,name=" + name(),
-                "HOLDFAST_CONFIG_STARTUP_TIMEOUT",
-                "5m",
-                "HOLDFAST_CONFIG_SAVED_VALUES",
-                savedValues().toString()));
     command.environment().putAll(variables);
     process =
         command
@@ -60,6 +54,33 @@ final class ShopProcess implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("log").toFile())
             .start();
+  }
+
+  /** Without a schema, so that tests can store values that the shop cannot use. */
+  private static Map<String, String> usualVariables(
+      Path folder, String endpoints, Map<String, String> further) {
+    String name = folder.getFileName().toString();
+    Map<String, String> all =
+        new HashMap<>(
+            Map.of(
+                "HOLDFAST_CONFIG_URL",
+                "etcd://" + endpoints + "?watchReturn=100ms&backoffMin=100ms&backoffMax=1s",
+                "HOLDFAST_CONFIG_APPLICATION",
+                "shop",
+                "HOLDFAST_CONFIG_PUBLISH_SCHEMA",
+                "false",
+                "HOLDFAST_CONFIG_IN_DEV_MODE",
+                "enabled",
+                "HOLDFAST_CONFIG_INSTANCE",
+                name,
+                "HOLDFAST_CONFIG_LABELS",
+                "tier=web,name=" + name,
+                "HOLDFAST_CONFIG_STARTUP_TIMEOUT",
+                "5m",
+                "HOLDFAST_CONFIG_SAVED_VALUES",
+                folder.resolve("saved").toString()));
+    all.putAll(further);
+    return all;
   }
 
   String name() {

@@ -142,8 +142,8 @@ class WholeStoreCopiesIT {
       approver.requireApproval(new ApprovalRule(TARGET, Optional.empty()));
       editor.create(draft("running", KEY, "secret-running"));
       editor.create(draft("waiting", TARGET + "next", "secret-waiting"));
-      approver.approve("running", "");
-      approver.approve("waiting", "");
+      approver.approve("running", approver.get("running").orElseThrow().draft().id());
+      approver.approve("waiting", approver.get("waiting").orElseThrow().draft().id());
       report(root);
       editor.start("running", new Plan("1", Duration.ofMillis(100), Duration.ofMinutes(10)));
       Await.until(() -> !assignments(root).isEmpty(), PATIENCE, cluster::logTails);

@@ -4,9 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,26 +16,12 @@ abstract class MappingCases extends PortableCases {
     super(runtime);
   }
 
-  @Override
-  Set<String> readOnce() {
-    Set<String> all = new HashSet<>(super.readOnce());
-    all.add("the constructor of Keeper");
-    return all;
-  }
-
   @ParameterizedTest
-  @ValueSource(strings = {"by-setter", "by-provider", "by-lookup"})
+  @ValueSource(strings = {"by-setter", "by-provider", "by-lookup", "by-constructor"})
   void aMappingFollowsByAnyRoute(String route) {
     assertEquals("start", application.read("routes", route));
     put(OWN + route + "/value", "new");
     application.await("routes", route, "new");
-  }
-
-  @Test
-  void aMappingInAConstructorNeedsARestart() {
-    assertEquals("start", application.read("routes", "by-constructor"));
-    put(OWN + "by-constructor/value", "new");
-    awaitRestartRequired("by-constructor.value");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.holdfast.runtimes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.Administration;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The application on Quarkus, with the plain dependency and without the extension. */
 @Tag("process")
+@Tag("framework-changes")
 class OnQuarkusIT extends MappingCases {
   private final PriceService legacy = new PriceService("42");
 
@@ -70,6 +71,7 @@ class OnQuarkusIT extends MappingCases {
         """
         quarkus.http.port=eighty: refused
         quarkus.http.port=80: stored
+        quarkus.registry.paging.size=many: refused
         quarkus.http.prot=eighty: stored
         ways.parameters=many: refused
         quarkus.datasource.jdbc.min-size=two: refused
@@ -101,16 +103,50 @@ class OnQuarkusIT extends MappingCases {
             .map(write -> write + ": " + verdict(schemas, write.split("=", 2)) + "\n")
             .collect(Collectors.joining()));
     new QuarkusVerdicts(application, schemas).compare(schema);
-    checkPartlyLive(schemas);
+    checkSettingInAField(schemas);
+    if (declaresAllSettings()) {
+      checkOwnPropertiesInSchema(schema);
+    }
   }
 
-  private void checkPartlyLive(Schemas schemas) {
-    String key = OWN + "quarkus.http.body.uploads-directory";
-    Plan plan = schemas.plan(List.of(KeyChange.put(key, "other")), Plan.Options.DEFAULT);
-    assertTrue(plan.notes().toString().contains("is only partly live"), plan::toString);
-    put(key, "other");
-    application.await("extensions", "uploads", "other");
-    application.awaitLog(Pattern.compile("only partly live, because Extensions.uploads"));
+  private void checkSettingInAField(Schemas schemas) {
+    String name = "quarkus.http.body.uploads-directory";
+    Plan plan = schemas.plan(List.of(KeyChange.put(OWN + name, "other")), Plan.Options.DEFAULT);
+    assertTrue(plan.toString().contains("restartRequired=true"), plan::toString);
+    String before = application.read("extensions", "uploads");
+    put(OWN + name, "other");
+    awaitEvent("restart required " + name);
+    assertEquals(before, application.read("extensions", "uploads"));
+  }
+
+  /** Earlier releases have settings outside mappings, so any name may be one of theirs. */
+  private static boolean declaresAllSettings() {
+    return !System.getProperty("runtimes.quarkus.version", "").matches("3\\.(15|20)\\..*");
+  }
+
+  private void checkOwnPropertiesInSchema(JsonObject schema) {
+    String own = schema.get("properties").toString();
+    assertTrue(
+        own.contains("quarkus.registry.paging.size") && own.contains("quarkus.catalog.title"), own);
+  }
+
+  @Test
+  void ownPropertiesThatLookLikeSettingsOfQuarkusAreLive() {
+    assumeTrue(declaresAllSettings());
+    awaitCurrent(
+        put(
+            Map.of(
+                OWN + "quarkus.registry.paging.size", "20", OWN + "quarkus.catalog.title", "new")));
+    application.await("registry", "all", "[start, start, 20, new]");
+
+    put(OWN + "quarkus.registry.path", "other");
+    awaitRestartRequired("quarkus.registry.path");
+    assertEquals("[start, start, 20, new]", application.read("registry", "all"));
+    assertEquals(
+        1, application.logLines("only once by Registry.addRoute(). It").size(), application::log);
+
+    put(OWN + "quarkus.registry.paging.size", "many");
+    awaitRejection("Settings");
   }
 
   private static String verdict(Schemas schemas, String[] write) {
@@ -277,6 +313,8 @@ class OnQuarkusIT extends MappingCases {
     names.removeIf(name -> name.contains("holdfast.config."));
     put(names.stream().collect(Collectors.toMap(OWN::concat, files::getProperty)));
     awaitCurrent(settle());
+    // The elements of a newly stored list count as changed, so they are unread until a lookup.
+    assertEquals("[a, b, c]", application.read("lookups", "list mirrors"));
     awaitApplied(names);
 
     restartApplication();
@@ -298,10 +336,11 @@ class OnQuarkusIT extends MappingCases {
         "no finding for " + names);
   }
 
-  /** The report as text, without the properties that are applied or unchanged. */
+  /** The report as text, with only the properties that have a finding. */
   private static String findingsOf(Object report) {
     return report
         .toString()
+        .replaceAll("\"readOnce\":\\[.*?\"]", "")
         .replaceAll("\\{\"state\":\"(?:applied|unchanged)\",\"names\":\\[.*?\"]}", "");
   }
 }

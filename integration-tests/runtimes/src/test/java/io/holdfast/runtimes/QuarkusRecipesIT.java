@@ -4,7 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.DeleteRequest;
+import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.admin.Plan.Change;
+import io.holdfast.driver.admin.Plan.Options;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
@@ -15,20 +19,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the recipes of the manual, whose code has to be that of the application. */
+/**
+ * Runs the recipes of the manual, whose code has to be that of the application, and rotates
+ * database passwords.
+ */
 @Tag("process")
 @Tag("application-guides")
 class QuarkusRecipesIT extends WithApplication {
-  private static final Path PAGE = Path.of("../../docs/java/config-recipes.md");
+  private static final Path PAGE = Path.of("../../docs/applications/microprofile.md");
   private static final Path SOURCES = Path.of("quarkus/src/main");
-  private static final Pattern PUT =
-      Pattern.compile("holdfast put (?:--literal )?config/shop/(\\S+) (\\S+)");
+  private static final String PASSWORD = OWN + "quarkus.datasource.password";
+  private static final Pattern PUT = Pattern.compile("holdfast config set shop (\\S+) (\\S+)");
 
   QuarkusRecipesIT() {
     super(ServerRuntime.QUARKUS);
@@ -62,47 +72,109 @@ class QuarkusRecipesIT extends WithApplication {
   }
 
   @Test
-  void newConnectionsUseTheRotatedPassword() throws IOException {
-    String key = recipe("Rotate a database password", "DatabaseCredentials").key();
-    assertEquals("done", application.read("recipes", "rotate"), application::log);
-    assertEquals("done", application.read("recipes", "query"), "an open connection stays valid");
-    application.read("recipes", "close connections");
-    application.await("recipes", "query", "SQL state 28000");
-    long revision = put(key, "hush-2");
-    application.await("recipes", "query", "done");
-    awaitCurrent(revision);
-    application.await("recipes", "rotate back", "done");
+  void newConnectionsUseTheRotatedPassword() {
+    assertEquals("done", database("rotate"), application::log);
+    assertEquals("SQL state 28000", database("connect"));
+    awaitCurrent(put(PASSWORD, "hush-2"));
+    assertEquals("done", database("connect"));
+    assertEquals("done", database("rotate back"));
   }
 
   @Test
   void aStoredPasswordIsUsedOnceTheDatabaseHasIt() {
     // The first connection creates the database and its user.
-    application.await("recipes", "query", "done");
-    put(OWN + "db/password", "hush-2");
-    awaitRejection("DatabaseCredentials");
-    assertEquals("done", application.read("recipes", "connect"));
-    application.await("recipes", "rotate", "done");
-    assertEquals("done", application.read("recipes", "connect"));
-    application.await("recipes", "rotate back", "done");
+    assertEquals("WAYS", database("user"));
+    long revision = put(OWN + "db/password", "hush-2");
+    awaitRejection("the default data source");
+    assertEquals("done", database("connect"));
+    assertEquals("done", database("rotate"));
+    awaitCurrent(revision);
+    assertEquals("done", database("connect"));
+    assertEquals("done", database("rotate back"));
+  }
+
+  @Test
+  void aNamedDataSourceGetsANewUser() {
+    assertEquals("done", database("create auditor"), application::log);
+    String ledger = OWN + "quarkus.datasource.\"ledger\".";
+    awaitCurrent(put(Map.of(ledger + "username", "auditor", ledger + "password", "hush-6")));
+    application.await("databases", "ledger user", "AUDITOR");
+  }
+
+  @Test
+  void credentialsForANewUrlNeedARestart() {
+    assertEquals("WAYS", database("user"));
+    put(Map.of(OWN + "quarkus.datasource.jdbc.url", "jdbc:h2:mem:moved", PASSWORD, "hush-7"));
+    awaitRestartRequired("quarkus.datasource.jdbc.url", "quarkus.datasource.password");
+    assertEquals("done", database("connect"));
+  }
+
+  @Test
+  void aCredentialsProviderKeepsItsPool() throws IOException {
+    restartApplication("-Dquarkus.datasource.credentials-provider=fixed");
+    try {
+      put(PASSWORD, "hush-2");
+      awaitRestartRequired("quarkus.datasource.password");
+      assertEquals("PROVIDED", database("user"));
+    } finally {
+      restoreFirstKeys();
+      restartApplication();
+    }
   }
 
   @Test
   void aRolloutChecksTheCredentials() {
-    application.await("recipes", "create user", "done");
+    assertEquals("done", database("create user"));
     Rollout wrong = rollOut("wrong", "hush-wrong");
     assertEquals(Rollout.State.ROLLED_BACK, wrong.state());
     String reason = wrong.run().orElseThrow().reason().orElseThrow();
-    assertTrue(reason.contains("DatabaseCredentials"), reason);
+    assertTrue(reason.contains("cannot open a connection"), reason);
     assertFalse((reason + application.log() + events()).contains("hush-"));
-    assertEquals("done", application.read("recipes", "connect"));
+    assertEquals("done", database("connect"));
 
     Rollout right = rollOut("right", "hush-3");
     assertEquals(Rollout.State.COMPLETED, right.state(), right::toString);
     assertEquals(
-        List.of("applied", "applied"),
-        right.findings().evidence().stream().map(Rollout.Evidence::state).toList());
-    application.read("recipes", "close connections");
-    application.await("recipes", "query as other", "done");
+        Set.of("applied"),
+        right.findings().evidence().stream()
+            .map(Rollout.Evidence::state)
+            .collect(Collectors.toSet()));
+    application.await("databases", "user", "OTHER");
+  }
+
+  @Test
+  void thePlanAsksForNoRestartForCredentials() throws IOException {
+    // The report of a killed process counts in plans until its lease expires.
+    application.close();
+    connection.delete(DeleteRequest.of(KeyRange.prefix("holdfast/instances/ways/")));
+    restartApplication("-Dholdfast.config.publish-schema=true");
+    application.await(
+        () -> needsRestart("quarkus.datasource.jdbc.url"), restart -> restart, "the schema");
+    awaitReport(report -> report.containsKey("readOnce"), "the properties that are read once");
+    assertTrue(needsRestart("ways.parameters"));
+    for (String name :
+        List.of(
+            "db.password",
+            "quarkus.datasource.username",
+            "quarkus.datasource.password",
+            "quarkus.datasource.\"ledger\".password")) {
+      assertFalse(needsRestart(name), name);
+    }
+  }
+
+  private boolean needsRestart(String name) {
+    return Administration.of(connection)
+        .schemas()
+        .plan(List.of(KeyChange.put(OWN + name, "7")), Options.DEFAULT)
+        .applications()
+        .stream()
+        .flatMap(one -> one.profiles().stream())
+        .flatMap(one -> one.changes().stream())
+        .anyMatch(Change::restartRequired);
+  }
+
+  private String database(String action) {
+    return application.read("databases", action);
   }
 
   private Rollout rollOut(String name, String password) {
@@ -113,7 +185,7 @@ class QuarkusRecipesIT extends WithApplication {
             name,
             OWN,
             "",
-            KeyChange.put(OWN + "db/user", "other"),
+            KeyChange.put(OWN + "quarkus.datasource.username", "other"),
             KeyChange.put(OWN + "db/password", password)));
     rollouts.start(name, Plan.staged("1", Duration.ZERO));
     return application.await(
@@ -125,7 +197,10 @@ class QuarkusRecipesIT extends WithApplication {
   @Test
   void aFeatureIsSwitchedOnAndOff() throws IOException {
     Put command =
-        recipe(Path.of("../../docs/guides/feature-flags.md"), "Toggle a feature flag", "Checkout");
+        recipe(
+            Path.of("../../docs/applications/feature-flags.md"),
+            "Toggle a feature flag",
+            "Checkout");
     assertEquals("classic", application.read("recipes", "checkout"));
     put(command.key(), command.value());
     application.await("recipes", "checkout", "express");
@@ -156,7 +231,7 @@ class QuarkusRecipesIT extends WithApplication {
     }
     Matcher command = PUT.matcher(section);
     assertTrue(command.find(), section);
-    return new Put(OWN + command.group(1), command.group(2));
+    return new Put(OWN + command.group(1).replace('.', '/'), command.group(2));
   }
 
   private static List<String> blocks(String section, String language) {

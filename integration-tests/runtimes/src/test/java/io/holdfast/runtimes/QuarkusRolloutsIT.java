@@ -1,6 +1,8 @@
 package io.holdfast.runtimes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dholdfast.seed=N} selects other changes, and {@code -Dholdfast.rounds=N} more.
  */
 @Tag("process")
+@Tag("application-rollouts")
 class QuarkusRolloutsIT {
   private static final Plan ONE_STAGE = Plan.staged("1", Duration.ZERO);
 
@@ -83,7 +86,25 @@ class QuarkusRolloutsIT {
           List<String> group = GROUPS.get(number % GROUPS.size());
           compare(running, "c" + number, group.get(random.nextInt(group.size())), seed);
         }
+        startWithWrongCredentials();
       }
+    }
+  }
+
+  /** The pool connects only on first use, so the library has to test them. */
+  private void startWithWrongCredentials() throws IOException {
+    rollouts.create(
+        Draft.of(
+            "login",
+            "config/ways/",
+            "",
+            KeyChange.put(
+                "config/ways/quarkus.datasource.jdbc.url", "jdbc:h2:mem:no;IFEXISTS=TRUE"),
+            KeyChange.put("config/ways/db.password", "hush-2")));
+    rollouts.start("login", ONE_STAGE.withRestart(Duration.ZERO));
+    try (RunningApplication canary = launch("config/", true)) {
+      assertFalse(canary.starts());
+      assertTrue(canary.log().contains("cannot open a connection"), canary::log);
     }
   }
 

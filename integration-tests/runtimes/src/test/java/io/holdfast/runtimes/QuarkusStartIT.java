@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Which store, layers and settings each kind of Quarkus build starts with. */
 @Tag("process")
+@Tag("framework-changes")
 class QuarkusStartIT {
   private static RealStore store;
   private static Connection connection;
@@ -68,8 +69,17 @@ class QuarkusStartIT {
     try (RunningApplication application =
         RunningApplication.start(
             QuarkusBuild.FAST_JAR, directory, options("-Dquarkus.profile=staging"))) {
-      assertRunsWith(store.endpoint(), "staging", application);
+      // Depending on the version of Quarkus, only the second Config has the instance's name, which
+      // the build for prod has recorded. It then gets a source of its own.
+      assertRunsWith(store.endpoint(), "staging", application, 2);
       assertEquals("start", application.header("First-Zone"));
+      application.await(
+          QuarkusStartIT::reportsOfStaging,
+          all -> all.size() == 1 && all.get(0).contains("\"id\""),
+          "one report");
+      connection.put("config/ways,staging/motto", "staged");
+      application.await("fields", "motto", "staged");
+      assertEquals(1, reportsOfStaging().size());
     }
   }
 
@@ -92,16 +102,28 @@ class QuarkusStartIT {
     }
   }
 
+  private static List<String> reportsOfStaging() {
+    return connection.range(KeyRange.prefix("holdfast/instances/ways/")).keyValues().stream()
+        .map(report -> report.value().asUtf8())
+        .filter(report -> report.contains("ways,staging"))
+        .toList();
+  }
+
   private static void assertRunsWith(
       String endpoint, String profile, RunningApplication application) {
+    assertRunsWith(endpoint, profile, application, 1);
+  }
+
+  private static void assertRunsWith(
+      String endpoint, String profile, RunningApplication application, int sourcesMax) {
     String layer = "config/ways," + profile + "/";
     assertEquals(layer, application.ways().get("field"));
     assertEquals(layer, application.header("Region"));
     List<String> lines = application.logLines("Holdfast config source");
-    assertEquals(1, lines.size(), application::log);
+    assertTrue(!lines.isEmpty() && lines.size() <= sourcesMax, application::log);
     String expected =
         "store %s, profiles [%s], layers %s > config/ways/".formatted(endpoint, profile, layer);
-    assertTrue(lines.get(0).contains(expected), lines::toString);
+    assertTrue(lines.stream().allMatch(line -> line.contains(expected)), lines::toString);
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,10 +98,13 @@ abstract class WithApplication {
 
   void startApplication(String... more) throws IOException {
     List<String> options = new ArrayList<>(runtime.productionOptions());
+    // Without a schema by default, so that tests can store values that the application rejects.
+    if (Stream.of(more).noneMatch(one -> one.contains("publish-schema"))) {
+      options.add("-Dholdfast.config.publish-schema=false");
+    }
     options.addAll(List.of(more));
     options.add("-Dholdfast.config.url=" + store.url());
     options.add("-Dholdfast.config.saved-values=" + savedValues());
-    options.add("-Dholdfast.config.report=true");
     application = RunningApplication.start(runtime, serverFolder(), options);
   }
 

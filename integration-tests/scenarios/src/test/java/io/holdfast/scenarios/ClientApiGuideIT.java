@@ -26,8 +26,8 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The examples of the pages on the REST API, the etcd API, the concepts and schemas, run as they
- * stand there against the packaged server: every command must print what the page says.
+ * The examples of the pages on the REST API, the etcd API, keys and schemas, run as they stand
+ * there against the packaged server: every command must print what the page says.
  */
 @Tag("process")
 @Tag("operations-guides")
@@ -43,12 +43,22 @@ class ClientApiGuideIT {
 
   @Test
   void theRestExamplesPrintWhatThePageSays() throws IOException {
+    checkRest(Files.readString(ROOT.resolve("docs/applications/other-clients.md")), 12, 3);
+  }
+
+  /** The session has more requests than the page, and compares whole responses. */
+  @Test
+  void theRestSessionPrintsWhatItsFileSays() throws IOException {
+    Path session = ROOT.resolve("integration-tests/scenarios/src/test/resources/rest-session.txt");
+    checkRest(Files.readString(session), 21, 4);
+  }
+
+  private void checkRest(String page, int anonymousMin, int authenticatedMin) {
     assumeTrue(Programs.available("curl") && Programs.available("jq"), "needs curl and jq");
-    String page = Files.readString(ROOT.resolve("docs/reference/rest-api.md"));
     int authentication = page.indexOf("\n## Authentication\n");
     try (Cluster cluster = start()) {
       environment.put("H", "http://" + cluster.member(0).endpoint());
-      check(page.substring(0, authentication), 21);
+      check(page.substring(0, authentication), anonymousMin);
       if (Programs.available("etcdctl")) {
         assertEquals(
             "app/colour\ngreen",
@@ -56,7 +66,7 @@ class ClientApiGuideIT {
             "the same store by etcd's own client");
       }
       enableAuthenticationWithAnnAsReader();
-      check(page.substring(authentication), 4);
+      check(page.substring(authentication), authenticatedMin);
     }
   }
 
@@ -65,13 +75,13 @@ class ClientApiGuideIT {
     assumeTrue(Programs.available("curl"), "no curl to run the examples with");
     try (Cluster cluster = start()) {
       environment.put("H", "http://" + cluster.member(0).endpoint());
-      check(Files.readString(ROOT.resolve("docs/reference/etcd-api.md")), 2);
+      check(Files.readString(ROOT.resolve("docs/reference/etcd-compatibility.md")), 2);
     }
   }
 
   @Test
-  void theExamplesOfTheConceptsPrintWhatThePageSays() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/getting-started/concepts.md"));
+  void theExamplesOfKeysPrintWhatThePageSays() throws IOException {
+    String page = Files.readString(ROOT.resolve("docs/reference/keys.md"));
     try (Cluster cluster = start()) {
       useCommandLine(cluster);
       check(page, 12);
@@ -81,10 +91,12 @@ class ClientApiGuideIT {
   /** The page shows standard error too. */
   @Test
   void theExamplesOfSchemasPrintWhatThePageSays() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/reference/schemas.md"));
+    String page = Files.readString(ROOT.resolve("docs/applications/schemas.md"));
+    // DeploymentsTest runs the examples before this heading.
+    String examples = page.substring(page.indexOf("\n## Set a JSON Schema\n"));
     try (Cluster cluster = start()) {
       useCommandLine(cluster);
-      check(page.replaceAll("(?m)^\\$ .*", "$0 2>&1"), 7);
+      check(examples.replaceAll("(?m)^\\$ .*", "$0 2>&1"), 7);
     }
   }
 

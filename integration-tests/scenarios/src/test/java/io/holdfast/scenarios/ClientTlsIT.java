@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientTlsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /** See docs/reference/command-line.md, "Exit codes". */
+  /** See docs/changes/edit.md, "Exit codes". */
   private static final int NOT_LET_IN = 5;
 
   private static final String HEALTHY = "{\"health\":\"true\",\"reason\":\"\"}";
@@ -178,11 +178,7 @@ class ClientTlsIT {
             port,
             "--cert-file=" + server.certificate(),
             "--key-file=" + server.key(),
-            "--trusted-ca-file=" + authority.certificate(),
-            "--tls-provider=boringssl")) {
-      assertTrue(
-          cluster.member(0).log().contains("--tls-provider=boringssl has no effect"),
-          cluster::logTails);
+            "--trusted-ca-file=" + authority.certificate())) {
       String patient = "--command-timeout=60s";
       assertEquals("0 OK", outcome(holdfast(port, client, "put", "greeting", "hello", patient)));
       assertEquals(

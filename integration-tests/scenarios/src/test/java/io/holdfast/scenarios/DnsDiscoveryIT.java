@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members and commands that find each other through a DNS server of the test. */
 @Tag("process")
+@Tag("member-operations")
 class DnsDiscoveryIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and what was counted.
  */
 @Tag("process")
+@Tag("member-operations")
 @Timeout(180)
 class MetricNamesIT {
   /**

@@ -31,6 +31,10 @@ class OperationsGuideIT {
   private static final int KEYS = 50;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  /** The commands for what the manual describes only in words, as a path from docs. */
+  private static final String PROCEDURES =
+      "../integration-tests/scenarios/src/test/resources/procedures.md";
+
   @TempDir Path directory;
 
   @Test
@@ -43,24 +47,28 @@ class OperationsGuideIT {
       succeed(etcdctl, "snapshot", "save", backup.toString());
       succeed(etcdctl, "put", "after", "the backup");
     }
-    Map<String, String> variables = new HashMap<>();
-    variables.put("BACKUP", backup.toString());
-    variables.put("TOKEN", "restored");
     List<Integer> ports = Ports.free(6);
+    String members =
+        "new0=http://127.0.0.1:%d,new1=http://127.0.0.1:%d,new2=http://127.0.0.1:%d"
+            .formatted(ports.get(3), ports.get(4), ports.get(5));
     List<String> endpoints = new ArrayList<>();
-    for (int i = 1; i <= 3; i++) {
-      endpoints.add("127.0.0.1:" + ports.get(2 * i - 2));
-      variables.put("NAME_" + i, "new" + i);
-      variables.put("DATA_DIR_" + i, directory.resolve("new" + i).toString());
-      variables.put("CLIENT_URL_" + i, "http://127.0.0.1:" + ports.get(2 * i - 2));
-      variables.put("PEER_URL_" + i, "http://127.0.0.1:" + ports.get(2 * i - 1));
-    }
     try (OperationsGuide guide = new OperationsGuide(directory)) {
-      guide.walk(
-          "operations/backup-and-restore.md", "Restoring without a cluster folder", variables);
+      for (int i = 0; i < 3; i++) {
+        endpoints.add("127.0.0.1:" + ports.get(i));
+        Map<String, String> variables = new HashMap<>();
+        variables.put("BACKUP", backup.toString());
+        variables.put("TOKEN", "restored");
+        variables.put("CLUSTER", members);
+        variables.put("NAME", "new" + i);
+        variables.put("DATA_DIR", directory.resolve("new" + i).toString());
+        variables.put("CLIENT_URL", "http://127.0.0.1:" + ports.get(i));
+        variables.put("PEER_URL", "http://127.0.0.1:" + ports.get(3 + i));
+        guide.walk("operate/recover.md", "Restoring without a cluster folder", variables);
+      }
+      endpoints.forEach(OperationsGuideIT::awaitFilled);
+      succeed(new Etcdctl(String.join(",", endpoints)), "endpoint", "hashkv");
       for (String endpoint : endpoints) {
         Etcdctl etcdctl = new Etcdctl(endpoint);
-        assertFilled(etcdctl);
         assertEquals("", succeed(etcdctl, "get", "after"), "written after the backup");
       }
       String put = succeed(new Etcdctl(endpoints.get(0)), "put", "new", "life", "-w", "json");
@@ -83,12 +91,11 @@ class OperationsGuideIT {
       variables.put("DATA_DIR", survivor.flag("data-dir").orElseThrow());
       variables.put("PEER_URL", survivor.flag("listen-peer-urls").orElseThrow());
       variables.put("CLIENT_URL", "http://" + survivor.endpoint());
-      guide.walk(
-          "operations/disaster-recovery.md", "Quorum loss without a cluster folder", variables);
+      guide.walk(PROCEDURES, "Quorum loss without a cluster folder", variables);
       awaitMembers(etcdctl, "m0");
       assertFilled(etcdctl);
 
-      guide.walk("operations/membership.md", "Adding a member manually", variables);
+      guide.walk("operate/members.md", "Adding a member manually", variables);
       Etcdctl newcomer = new Etcdctl(variables.get("NEW_CLIENT_URL"));
       awaitMembers(newcomer, "m0", "m3");
       assertFilled(newcomer);
@@ -105,7 +112,7 @@ class OperationsGuideIT {
       Map<String, String> variables = newcomer("m3");
       variables.put("CLIENT_URL", "http://" + cluster.member(0).endpoint());
       variables.put("FAILED_NAME", "m2");
-      guide.walk("operations/membership.md", "Replacing a member manually", variables);
+      guide.walk(PROCEDURES, "Replacing a member manually", variables);
       Etcdctl newcomer = new Etcdctl(variables.get("NEW_CLIENT_URL"));
       assertFilled(newcomer);
       awaitMembers(newcomer, "m0", "m1", "m3");
@@ -128,7 +135,7 @@ class OperationsGuideIT {
         Map<String, String> variables = newcomer("new-" + old.name());
         variables.put("ENDPOINTS", String.join(",", endpoints));
         variables.put("OLD_NAME", old.name());
-        guide.walk("operations/membership.md", "Moving a cluster manually", variables);
+        guide.walk(PROCEDURES, "Moving a cluster manually", variables);
         assertTrue(old.endsWithin(PATIENCE), old.name() + " does not stop");
         endpoints.remove(old.endpoint());
         endpoints.add(variables.get("NEW_CLIENT_URL"));
@@ -163,19 +170,19 @@ class OperationsGuideIT {
       fill(etcd);
       Map<String, String> variables = server("taken-over", tools);
       variables.put("OLD", etcd.endpoints());
-      guide.walk("getting-started/migrating-from-etcd.md", "Migrating from a snapshot", variables);
+      guide.walk("migrate/etcd.md", "Migrating from a snapshot", variables);
       String member = variables.get("ENDPOINT");
       awaitFilled(member);
 
       guide.walk(
-          "getting-started/migrating-from-etcd.md",
+          "migrate/etcd.md",
           "Migrating with make-mirror",
           Map.of("OLD", etcd.endpoints(), "NEW", empty.endpoints()));
       assertFilled(new Etcdctl(empty.endpoints()));
 
       Map<String, String> back = server("back", tools);
       back.put("MEMBER", member);
-      guide.walk("getting-started/migrating-from-etcd.md", "Migrating back to etcd", back);
+      guide.walk("migrate/etcd.md", "Migrating back to etcd", back);
       awaitFilled(back.get("ENDPOINT"));
     }
   }

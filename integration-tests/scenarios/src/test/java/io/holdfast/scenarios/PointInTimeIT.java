@@ -93,17 +93,16 @@ class PointInTimeIT {
     }
     Path restored = directory.resolve("restored");
     try (OperationsGuide guide = new OperationsGuide(directory)) {
-      String printed =
-          guide.walk(
-              "operations/point-in-time-recovery.md",
-              "Restoring a single member",
-              Map.of(
-                  "ARCHIVE_FLAGS",
-                  String.join(" ", archive),
-                  "TIME",
-                  before.toString(),
-                  "DATA_DIR",
-                  restored.toString()));
+      Path backup = directory.resolve("backup.db");
+      Map<String, String> variables =
+          Map.of(
+              "ARCHIVE_FLAGS", String.join(" ", archive),
+              "TIME", before.toString(),
+              "BACKUP", backup.toString(),
+              "DATA_DIR", restored.toString());
+      guide.walk("operate/recover.md", "Restoring to a point in time", variables);
+      assertTrue(Files.size(backup) > 0);
+      String printed = guide.walk("operate/recover.md", "Restoring a single member", variables);
       assertTrue(printed.matches("(?s).*Restored 1 key at revision \\d{10,} .*"), printed);
     }
     flags.addAll(List.of("--archive-base-interval=1s", "--archive-retention=1s"));

@@ -50,7 +50,7 @@ class ReadOnlyMemberIT {
       done(voter.run("user", "add", "root:secret"));
       done(voter.run("auth", "enable"));
       guide.walk(
-          "operations/read-only-members.md",
+          "operate/members.md",
           "Adding a read-only member",
           Map.of(
               "HOLDFAST_USER",

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * up. Four rounds of the packaged program on one data directory leave what one round leaves.
  */
 @Tag("process")
+@Tag("member-operations")
 @Timeout(300)
 class RepeatedStartsIT {
   private static final int ROUNDS = 4;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The heap of a member that the launcher has started follows the load, down and up again. */
 @Tag("process")
+@Tag("member-operations")
 class RestingMemberIT {
   private static final int KEYS = 400;
   private static final int VALUE_BYTES = 100_000;

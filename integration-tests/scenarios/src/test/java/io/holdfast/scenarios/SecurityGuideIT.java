@@ -25,8 +25,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The pages that lead to a guarded store, walked as they stand among the docs. */
 @Tag("process")
+@Tag("operations-guides")
 class SecurityGuideIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final String MEMBER_WITH_PLAINTEXT =
+      """
+      holdfast server --data-dir "$DATA_DIR" --encryption-key-file "$KEYS" \\
+        --listen-client-urls "$CLIENT_URL" --advertise-client-urls "$CLIENT_URL" \\
+        --listen-peer-urls "$PEER_URL" --initial-advertise-peer-urls "$PEER_URL" \\
+        --initial-cluster "default=$PEER_URL" &
+      export HOLDFAST_ENDPOINTS="$CLIENT_URL"
+      until holdfast endpoint health; do sleep 0.5; done
+      holdfast config set shop db.password "from before" --profile prod
+      holdfast put secrets/old "from before"
+      """;
 
   @TempDir Path directory;
 
@@ -45,9 +57,7 @@ class SecurityGuideIT {
             "CLIENT_URL", clientUrl,
             "PEER_URL", "https://127.0.0.1:" + ports.get(1));
     try (OperationsGuide guide = new OperationsGuide(directory)) {
-      String said =
-          guide.walk(
-              "security/securing-a-cluster.md", "Use client certificates instead", variables);
+      String said = guide.walk("operate/install.md", "Use client certificates instead", variables);
       assertTrue(said.endsWith("config/shop/greeting\nhello\n"), said);
       assertEquals(0, curl("shop", "/health").exitCode());
       assertNotEquals(0, curl("", "/health").exitCode(), "served without a certificate");
@@ -97,8 +107,12 @@ class SecurityGuideIT {
             "PEER_URL",
             "http://127.0.0.1:" + ports.get(1));
     try (OperationsGuide guide = new OperationsGuide(directory)) {
-      String said = guide.walk("security/encryption-at-rest.md", "Enable encryption", variables);
+      guide.walk("operate/secrets.md", "Create a key", variables);
+      guide.run("a member with plaintext", MEMBER_WITH_PLAINTEXT, variables);
+      Map<String, String> client = Map.of("HOLDFAST_ENDPOINTS", variables.get("CLIENT_URL"));
+      String said = guide.walk("operate/secrets.md", "Encrypt existing values", client);
       assertTrue(said.contains("1 values written again"), said);
+      guide.run("a new secret", "holdfast put secrets/mail/password hidden", client);
       Outcome unchanged =
           Programs.run(
               List.of(
@@ -108,7 +122,7 @@ class SecurityGuideIT {
                   "--endpoints=" + variables.get("CLIENT_URL")),
               Map.of("HOLDFAST_BUILD", "never"),
               PATIENCE);
-      assertEquals(0, unchanged.exitCode(), unchanged.err());
+      assertEquals(1, unchanged.exitCode(), unchanged.err());
       assertTrue(unchanged.err().contains("the key was not rotated"), unchanged.err());
     }
     List<Path> files;

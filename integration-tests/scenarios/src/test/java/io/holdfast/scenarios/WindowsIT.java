@@ -39,7 +39,8 @@ class WindowsIT {
     Path root = Flavor.launcher().getParent();
     installed = Files.createDirectory(directory.resolve("Program Files (x86)"));
     Files.copy(root.resolve("holdfast.cmd"), installed.resolve("holdfast.cmd"));
-    Files.createSymbolicLink(installed.resolve("app"), root.resolve("server/target/quarkus-app"));
+    Files.createSymbolicLink(
+        installed.resolve("app"), root.resolve("server/app/target/quarkus-app"));
   }
 
   @Test

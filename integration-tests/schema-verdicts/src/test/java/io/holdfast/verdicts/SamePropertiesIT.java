@@ -216,11 +216,11 @@ class SamePropertiesIT {
       long revision = store.range(RangeRequest.of(KeyRange.single(root))).revision();
 
       String copy = fill(random, "copy/" + seed, 4);
-      inOneRevisionOrInSteps(copy, CopyCommand::new, root, copy, "--replace");
+      inOneRevisionOrInSteps(copy, CopyCommand::new, root, copy, "--replace", "--with-secrets");
       assertEquals(expected, read(copy), copy);
 
       String imported = fill(random, "import/" + seed, 4);
-      assertEquals(0, run(new ExportCommand(), root, "--style=exact"), err);
+      assertEquals(0, run(new ExportCommand(), root, "--style=exact", "--reveal"), err);
       String file = Files.writeString(directory.resolve("export.yaml"), out).toString();
       inOneRevisionOrInSteps(imported, ImportCommand::new, imported, file, "--replace");
       assertEquals(expected, read(imported), imported);

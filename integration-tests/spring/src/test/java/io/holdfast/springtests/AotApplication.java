@@ -63,7 +63,8 @@ public class AotApplication {
 
   public static void main(String[] arguments) {
     System.out.println(describe(arguments));
-    try (ConfigurableApplicationContext plain = SpringApplication.run(AotApplication.class)) {
+    try (ConfigurableApplicationContext plain =
+        SpringApplication.run(AotApplication.class, "--holdfast.config.enabled=false")) {
       System.out.println("without a store: " + plain.getBean(Greeter.class).greet());
     }
   }

@@ -22,6 +22,7 @@ import org.springframework.boot.SpringApplicationAotProcessor;
 
 /** An application behaves the same after Spring's AOT processing. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class AotIT extends WithStore {
   private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -70,6 +71,8 @@ class AotIT extends WithStore {
 
   private List<String> options(String schemaFile) {
     settings.put("holdfast.config.schema-file", folder.resolve(schemaFile));
+    // The application stores invalid values, to see them rejected.
+    settings.put("holdfast.config.publish-schema", "false");
     return settings.entrySet().stream().map(one -> "--" + one).toList();
   }
 

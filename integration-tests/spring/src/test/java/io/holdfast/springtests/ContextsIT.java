@@ -40,6 +40,7 @@ import org.springframework.core.env.Environment;
 
 /** The contexts of one application are one instance. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class ContextsIT extends WithVerdicts {
   private final List<ConfigurableApplicationContext> opened = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.holdfast.springtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import jakarta.annotation.PostConstruct;
 import java.util.Map;
@@ -29,6 +30,7 @@ import reactor.core.publisher.Mono;
 
 /** A copy of a value does not follow a change, however the application has made it. */
 @Tag("process")
+@Tag("spring-features")
 class CopiedValuesIT extends WithStore {
   @Component("pool")
   @ConfigurationProperties("pool")
@@ -228,6 +230,8 @@ class CopiedValuesIT extends WithStore {
     start(Pool.class, reader);
     change("pool.size=2");
     assertEquals(Set.of("pool.size"), config().restartRequired());
+    assertEquals(1, bean(Pool.class).getSize());
+    assertNull(context.getEnvironment().getProperty("pool.size"));
   }
 
   static class WithoutCopy extends OnEvent {

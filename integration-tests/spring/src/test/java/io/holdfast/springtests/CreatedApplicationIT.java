@@ -26,11 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts an application on a secured member with the output of {@code application create}. */
 @Tag("process")
+@Tag("spring-features")
 class CreatedApplicationIT extends WithStore {
   @TempDir Path folder;
 
   @Test
-  void thePrintedLinesWorkUnchanged() throws IOException, InterruptedException {
+  void thePrintedLinesWorkOnAnotherMachine() throws IOException, InterruptedException {
     run("holdfast init n1=localhost:" + Ports.consecutive(3));
     Process member =
         new ProcessBuilder(
@@ -46,6 +47,9 @@ class CreatedApplicationIT extends WithStore {
       String lines =
           run(
               "holdfast application create shop --framework spring --profiles dev,prod+mysql --password-dir 'a, b'");
+      assertFalse(lines.contains(folder.toString()), lines);
+      Path secrets = Files.move(folder.resolve("a, b"), folder.resolve("other, machine"));
+      settings.put("HOLDFAST_SECRETS_DIR", secrets.toString());
       Files.writeString(folder.resolve("more.properties"), "imported=yes");
       String own =
           """
@@ -57,9 +61,12 @@ class CreatedApplicationIT extends WithStore {
     # The file ends with this comment, and without a line break.""";
       Path file =
           Files.writeString(folder.resolve("application.properties"), own + lines + "later=yes");
-      // This test asks for the store, and leaves no cache behind.
+      // This test asks for what a deployment has, and leaves no cache behind.
       arguments.addAll(
-          List.of("--holdfast.config.in-tests=enabled", "--holdfast.config.local-cache=false"));
+          List.of(
+              "--holdfast.config.report=true",
+              "--holdfast.config.publish-schema=true",
+              "--holdfast.config.local-cache=false"));
       settings.remove("spring.application.name");
       settings.remove("spring.config.import");
       settings.put("holdfast.config.driver.connectTimeout", "1m");

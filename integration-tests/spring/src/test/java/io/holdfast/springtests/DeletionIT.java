@@ -20,6 +20,7 @@ import org.springframework.boot.logging.LoggingSystem;
 
 /** A deletion restores what was there before the store set a value. */
 @Tag("process")
+@Tag("spring-features")
 class DeletionIT extends WithStore {
   private void useLogbackFile(Path folder) throws IOException {
     Path file =

@@ -16,11 +16,13 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The beans that come from the Java driver and the JDBC driver. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class DriverBeansIT extends WithStore {
   @Test
   void theDataSourceOfTheManualQueriesKeys() throws IOException {
-    for (String line : Files.readAllLines(Flavor.launcher().resolveSibling("docs/java/jdbc.md"))) {
+    for (String line :
+        Files.readAllLines(Flavor.launcher().resolveSibling("docs/applications/driver.md"))) {
       if (line.startsWith("spring.datasource.")) {
         arguments.add("--" + line.replace("etcd://127.0.0.1:2379", URL + "?requestTimeout=1m"));
       }

@@ -22,6 +22,7 @@ import org.springframework.context.annotation.Bean;
 
 /** The evidence rests on types and on the application's settings, and not on names. */
 @Tag("process")
+@Tag("spring-features")
 class EvidenceIT extends WithStore {
   private void assertReported(String detail, Class<?>... beans) {
     settings.put("holdfast.config.report", "true");

@@ -14,14 +14,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs the settings, the bean and the commands of docs/java/spring-boot.md. */
+/** Runs the settings, the bean and the commands of docs/applications/spring.md. */
 @Tag("process")
+@Tag("spring-features")
 class GuideIT extends WithStore {
   private static final Path ROOT = Path.of(System.getProperty("holdfast.root"));
 
   @Test
   void theGuideWorks() throws IOException {
-    String page = Files.readString(ROOT.resolve("docs/java/spring-boot.md"));
+    String page = Files.readString(ROOT.resolve("docs/applications/spring.md"));
     assertTrue(
         Files.readString(
                 ROOT.resolve(
@@ -31,6 +32,9 @@ class GuideIT extends WithStore {
         .replace("etcd://127.0.0.1:2379", URL)
         .lines()
         .forEach(line -> arguments.add("--" + line));
+    // A deployment has these by default, and a test does not.
+    arguments.add("--holdfast.config.publish-schema=true");
+    arguments.add("--holdfast.config.report=true");
     start(Greeter.class);
     await(
         () ->

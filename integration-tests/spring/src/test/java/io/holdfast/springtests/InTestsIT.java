@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.lock.Locks;
 import io.holdfast.harness.Ports;
 import io.holdfast.spring.HoldfastConfig;
@@ -19,10 +20,9 @@ import org.junit.jupiter.api.Test;
 class InTestsIT extends WithStore {
   @Test
   void aTestNeitherReadsNorWritesTheStore() {
+    settings.remove("holdfast.config.in-tests");
     settings.putAll(
         Map.of(
-            "holdfast.config.in-tests",
-            "disabled",
             "holdfast.config.on-failed-start",
             "last-good",
             "holdfast.config.report",
@@ -42,6 +42,18 @@ class InTestsIT extends WithStore {
     start(Complete.class);
     assertEquals("production", property("db.url"));
     assertEquals(Set.of("holdfastLocks"), context.getBeansOfType(Locks.class).keySet());
+  }
+
+  @Test
+  void aTestThatNamesAStoreReadsItAndWritesNothing() {
+    settings.remove("holdfast.config.in-tests");
+    change("db.url=named");
+    arguments.add("--spring.config.import=holdfast:" + URL);
+    start(Greeter.class);
+    assertEquals("named", property("db.url"));
+    context.close();
+    KeyRange schemas = KeyRange.prefix("holdfast/schemas/config/" + name + "/");
+    assertEquals(0, STORE.range(schemas).count());
   }
 
   @Test

@@ -27,6 +27,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /** The store refuses exactly the values with which Spring cannot create or use Kotlin beans. */
 @Tag("process")
+@Tag("spring-features")
 class KotlinSchemaIT extends WithVerdicts {
   private static final List<String> STORED =
       words(

@@ -23,6 +23,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 /** A value that stops a start, and a failure that has another cause. */
 @Tag("process")
+@Tag("spring-features")
 class LastGoodStartIT extends WithStore {
   static class Pool implements InitializingBean {
     final int size;

@@ -24,6 +24,7 @@ import org.springframework.validation.annotation.Validated;
 
 /** Values are validated for the beans that do not exist yet. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class LazyBeansIT extends WithVerdicts {
   private static final String[] INVALID = {

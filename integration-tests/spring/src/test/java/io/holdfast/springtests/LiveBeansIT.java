@@ -165,6 +165,38 @@ class LiveBeansIT extends WithStore {
     assertEquals(Set.of("in.parameter (Startup.built())"), config().rejected().keySet());
   }
 
+  static class Watcher {
+    final List<Object> seen = new CopyOnWriteArrayList<>();
+    volatile Runnable during = () -> {};
+
+    /** Runs in the middle of a change. */
+    @Value("${in.request:a}")
+    void setRequest(String value) {
+      during.run();
+    }
+
+    @EventListener
+    void on(ConfigChangedEvent event) {
+      seen.add(event.restartRequired());
+    }
+  }
+
+  @Test
+  void whatRequiresARestartIsNeverVisibleNotEvenItsDeletion() {
+    change("mail.retry.delay=3s");
+    start(Startup.class, Mail.class, Watcher.class);
+    List<Object> seen = bean(Watcher.class).seen;
+    bean(Watcher.class).during = () -> seen.add(property("mail.retry.delay"));
+
+    change("mail.retry.delay=2s", "mail.max-size=2", "in.request=b");
+    change("mail.retry.delay");
+
+    assertEquals(List.of("3s", Set.of("mail.retry.delay"), Set.of("mail.retry.delay")), seen);
+    assertEquals(Duration.ofSeconds(3), bean(Mail.class).getRetry().getDelay());
+    assertEquals("3s", property("mail.retry.delay"));
+    assertEquals(2, bean(Mail.class).getMaxSize());
+  }
+
   @Scope("prototype")
   static class Worker {
     @Value("${size:1}")

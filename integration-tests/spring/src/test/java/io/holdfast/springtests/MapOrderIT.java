@@ -19,6 +19,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 
 /** A map has its entries in the order of the file that they were imported from. */
 @Tag("process")
+@Tag("spring-features")
 class MapOrderIT extends WithStore {
   private static final String LOGIN = "gate.rules[/login]=open\n";
   private static final String ADMIN = "gate.rules[/admin/**]=admin\n";

@@ -30,6 +30,7 @@ import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 
 /** The schema knows what libraries, XML beans and files declare. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 @ExtendWith(OutputCaptureExtension.class)
 class OtherDeclarationsIT extends WithVerdicts {
@@ -160,7 +161,7 @@ class OtherDeclarationsIT extends WithVerdicts {
   }
 
   @Test
-  void thePlanAndTheLogSayThatAPropertyIsPartlyLive(CapturedOutput log) {
+  void aPropertyThatAConstructorHasReadKeepsItsValueInAFieldToo(CapturedOutput log) {
     start(Field.class, Fixed.class);
     awaitSchema();
 
@@ -168,10 +169,9 @@ class OtherDeclarationsIT extends WithVerdicts {
         Administration.of(STORE)
             .schemas()
             .plan(List.of(KeyChange.put("config/" + name + "/size", "2")), Plan.Options.DEFAULT);
-    assertTrue(plan.notes().toString().contains("size is only partly live"), plan::toString);
+    assertTrue(plan.toString().contains("restartRequired=true"), plan::toString);
     change("size=2");
-    assertTrue(
-        log.getAll().contains("only partly live, because Field.size has the new value"),
-        log::getAll);
+    assertEquals(1, bean(Field.class).size);
+    assertTrue(log.getAll().contains("It keeps its previous value until the restart"), log::getAll);
   }
 }

@@ -45,6 +45,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Rotates the credentials of a real PostgreSQL, in each order. */
 @Tag("process")
+@Tag("spring-features")
 @ExtendWith(OutputCaptureExtension.class)
 class PasswordRotationIT extends WithPools {
   private static final Plan STAGES = new Plan("1,100%", Duration.ofSeconds(1), TIMEOUT);

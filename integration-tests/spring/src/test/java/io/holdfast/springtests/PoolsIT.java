@@ -32,6 +32,7 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** The ways to define a HikariCP pool, and what a change does to each. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class PoolsIT extends WithPools {
   private final String url = "jdbc:h2:mem:" + name;
@@ -195,7 +196,7 @@ class PoolsIT extends WithPools {
     start(Complete.class, Copier.class);
     change(USER + "=green", PASSWORD + "=g");
     assertEquals(Set.of(USER, PASSWORD), config().restartRequired());
-    assertEquals("green", userOf(pool()));
+    assertEquals("blue", userOf(pool()));
   }
 
   @Test

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.InstanceStates;
+import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.harness.StateScenario;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,16 +17,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 
 /** What the server says about each property agrees with what a Spring application gets. */
 @Tag("process")
+@Tag("spring-features")
 class PropertyStatesIT extends WithStore implements StateScenario.Application {
   @TempDir Path folder;
   private int starts;
@@ -45,6 +50,101 @@ class PropertyStatesIT extends WithStore implements StateScenario.Application {
 
   @EnableConfigurationProperties(Gate.class)
   static class WithGate {}
+
+  static class Index {
+    @Value("${index.page:1}")
+    int page;
+
+    final List<String> opened;
+
+    Index(Environment environment) {
+      opened =
+          List.of(
+              environment.getProperty("index.max-threads", "1"),
+              environment.getProperty("index.variable", "1"),
+              environment.getProperty("index.directory", ""));
+    }
+  }
+
+  @Test
+  void aPlanNamesWhatStartupCodeHasLookedUpBeforeAnyChange() {
+    start(
+        List.of("index.directory=${index.base}/a", "index.base=0"),
+        Map.of("index.variable", "2"),
+        Index.class);
+    List<String> once = List.of("index.max-threads", "index.directory", "index.base");
+    await(() -> plannedRestarts(once).size() == once.size());
+    assertEquals(Set.of(), plannedRestarts(List.of("index.page", "index.variable", "other")));
+  }
+
+  @ConfigurationProperties("model")
+  static class Model {
+    private String baseUrl = "a";
+    private int turns = 1;
+    private final Keys keys = new Keys();
+
+    static class Keys {
+      private String salt = "b";
+      private int bits = 1;
+
+      public void setSalt(String salt) {
+        this.salt = salt;
+      }
+
+      public void setBits(int bits) {
+        this.bits = bits;
+      }
+    }
+
+    public void setBaseUrl(String baseUrl) {
+      this.baseUrl = baseUrl;
+    }
+
+    public void setTurns(int turns) {
+      this.turns = turns;
+    }
+
+    public Keys getKeys() {
+      return keys;
+    }
+
+    int cost() {
+      return turns * keys.bits;
+    }
+  }
+
+  @EnableConfigurationProperties(Model.class)
+  static class ModelClient {
+    final String address;
+
+    ModelClient(Model model) {
+      address = model.baseUrl + model.getKeys().salt;
+    }
+  }
+
+  @Test
+  void aPlanNamesWhatStartupCodeHasReadFromAPropertiesBean() {
+    start(List.of(), Map.of(), ModelClient.class);
+    List<String> once = List.of("model.base-url", "model.keys.salt");
+    await(() -> plannedRestarts(once).size() == once.size());
+    assertEquals(Set.of(), plannedRestarts(List.of("model.turns", "model.keys.bits")));
+  }
+
+  /** Returns those of the properties for which a plan asks for a restart. */
+  private Set<String> plannedRestarts(List<String> names) {
+    List<KeyChange> puts =
+        names.stream().map(one -> KeyChange.put("config/" + name + "/" + one, "7")).toList();
+    return Administration.of(STORE)
+        .schemas()
+        .plan(puts, Plan.Options.DEFAULT)
+        .applications()
+        .stream()
+        .flatMap(application -> application.profiles().stream())
+        .flatMap(profile -> profile.changes().stream())
+        .filter(Plan.Change::restartRequired)
+        .map(Plan.Change::name)
+        .collect(Collectors.toSet());
+  }
 
   @Test
   void afterEachStepTheServerSaysWhatTheCodeGets() {

@@ -38,6 +38,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /** What Spring Cloud's refresh updates is updated by a change in the store. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class RefreshIT extends WithStore {
   private void assertCurrent() {
@@ -138,7 +139,10 @@ class RefreshIT extends WithStore {
   void aSingletonThatHasCopiedFromARecreatedBeanRequiresARestart() {
     start(Complete.class, Link.class, Copy.class);
     change("link=b");
-    assertEquals("b", bean(Link.class).target().toString());
+    assertEquals("a", bean(Link.class).target().toString());
+    URI recreated = bean(Link.class).target();
+    change("unrelated=1");
+    assertSame(recreated, bean(Link.class).target(), "the value is not tried again");
     assertEquals(Set.of("link"), config().restartRequired());
     change("link");
     assertCurrent();
@@ -339,8 +343,7 @@ class RefreshIT extends WithStore {
     Iterator<String> reader = bean(Mail.class).getHosts().iterator();
     change("resource.size=2");
     bean(ContextRefresher.class).refresh();
-    change("resource.size=1");
-    assertEquals(2, bean(OpenResource.class).size);
+    assertEquals(1, bean(OpenResource.class).size);
     assertEquals(Set.of("resource.size"), config().restartRequired());
     assertEquals("ab", reader.next() + reader.next());
 

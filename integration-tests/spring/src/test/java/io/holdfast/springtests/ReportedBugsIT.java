@@ -32,6 +32,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  * numbers there. {@link TestSupportIT} has spring-boot 26148.
  */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class ReportedBugsIT extends WithStore {
   @Test

@@ -23,6 +23,7 @@ import org.springframework.beans.factory.annotation.Value;
 
 /** The evidence and the readiness that a Spring application gives a rollout. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class RolloutIT extends WithStore {
   private static final Plan PLAN = new Plan("100%", Duration.ofHours(1), TIMEOUT);

@@ -30,6 +30,7 @@ import org.springframework.boot.SpringApplication;
 
 /** What a runner does is the work of a job or a worker, and not part of its start. */
 @Tag("process")
+@Tag("spring-features")
 class RunnersIT extends WithStore {
   static class Job implements CommandLineRunner {
     private final boolean charges;

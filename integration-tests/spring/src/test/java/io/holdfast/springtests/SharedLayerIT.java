@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A Spring application and the Quarkus demo read one key. */
 @Tag("process")
+@Tag("spring-features")
 class SharedLayerIT extends WithStore {
   @Test
   void oneChangeReachesBoth(@TempDir Path folder) throws IOException {

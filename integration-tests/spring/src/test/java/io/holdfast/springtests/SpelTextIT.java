@@ -3,7 +3,7 @@ package io.holdfast.springtests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.formats.schema.SpelText;
+import io.holdfast.formats.keys.SpelText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

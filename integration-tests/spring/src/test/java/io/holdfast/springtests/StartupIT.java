@@ -40,6 +40,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 /** The import, its settings, and what Actuator and Spring Cloud see of it. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class StartupIT extends WithStore {
   @Test

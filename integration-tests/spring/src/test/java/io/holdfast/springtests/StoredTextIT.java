@@ -290,6 +290,8 @@ public class StoredTextIT extends WithStore {
 
   @Test
   void childContextsAreGuarded() {
+    // What a child context has read while it started would otherwise keep its value.
+    settings.put("holdfast.config.live-properties", "*");
     start();
     change("greeting=" + CODE, "list=" + AFTER_QUOTE, "late=" + CODE, "fresh=text (plain)");
     for (Class<?> type : List.of(Late.class, Embedding.class)) {

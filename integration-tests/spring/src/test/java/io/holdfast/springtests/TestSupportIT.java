@@ -13,6 +13,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 
 /** With one instance for the class, Spring loads the context before any callback of JUnit. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 @SpringBootTest(
     classes = {WithStore.Minimal.class, Greeter.class, RolloutIT.Pool.class},

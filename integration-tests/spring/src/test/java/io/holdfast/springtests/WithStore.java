@@ -50,6 +50,8 @@ abstract class WithStore {
               name,
               "spring.config.import",
               "holdfast:" + URL,
+              "holdfast.config.in-tests",
+              "enabled",
               "holdfast.config.startup-timeout",
               "2m",
               "logging.level.root",

@@ -25,6 +25,7 @@ import org.springframework.util.ClassUtils;
  * A library that wraps the property sources is not the reader of the values that pass through it.
  */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class WrappedSourcesIT extends WithStore {
   @EnableEncryptableProperties

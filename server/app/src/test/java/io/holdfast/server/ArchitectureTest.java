@@ -1,11 +1,14 @@
 package io.holdfast.server;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
@@ -21,18 +24,21 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.holdfast.formats.keys.SecretLines;
+import io.holdfast.server.configuration.ConfigurationFeature;
+import io.holdfast.server.configuration.api.ResourceServices;
+import io.holdfast.server.configuration.check.PlanMessages;
+import io.holdfast.server.service.Extensions;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The rules of the house: which room may know what. Described in docs/internals/architecture.md.
@@ -45,24 +51,36 @@ class ArchitectureTest {
   private static final String ROOT = "io.holdfast.server.";
   private static final DescribedPredicate<JavaClass> DETERMINISTIC =
       resideInAnyPackage(
-              rooms("raft", "apply", "mvcc", "lease", "auth", "undo", "reserved", "rollout"))
-          .and(resideOutsideOfPackages(rooms("rollout.usecase", "rollout.api")));
+              rooms(
+                  "raft",
+                  "apply",
+                  "mvcc",
+                  "lease",
+                  "auth",
+                  "undo",
+                  "reserved",
+                  "configuration.change"))
+          .and(resideOutsideOfPackages(rooms("configuration.change.usecase")));
 
   /** Where features serve gRPC, REST and metrics. The small ones have a single package. */
   private static final DescribedPredicate<JavaClass> FEATURE_APIS =
       resideInAnyPackage(
               rooms(
-                  "schema.api",
-                  "rollout.api",
-                  "application",
+                  "configuration.api",
+                  "configuration.history",
+                  "configuration.manage",
                   "tenant",
                   "audit",
                   "backup",
                   "encryption",
-                  "erasure",
-                  "configserver",
-                  "history"))
+                  "erasure"))
+          .or(equivalentTo(PlanMessages.class))
           .or(assignableTo(ROOT + "member.ServerFeature"));
+
+  /** What the other features and the program may use of the module {@code configuration}. */
+  private static final DescribedPredicate<JavaClass> CONFIGURATION_EXPORTS =
+      resideInAnyPackage(rooms("configuration.model", "configuration.extension"))
+          .or(equivalentTo(ResourceServices.class));
 
   /** Once other modules are packaged, their test classes come in jars. */
   static final class WithoutTests implements ImportOption {
@@ -79,10 +97,77 @@ class ArchitectureTest {
           .that()
           .resideOutsideOfPackages(rooms(feature))
           .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(rooms(feature))
+          .dependOnClassesThat(
+              resideInAnyPackage(rooms(feature)).and(DescribedPredicate.not(CONFIGURATION_EXPORTS)))
           .check(types);
     }
+  }
+
+  @ArchTest
+  static void noPackageIsInACycle(JavaClasses types) {
+    slices().matching(ROOT + "(**)").should().beFreeOfCycles().check(types);
+  }
+
+  @ArchTest
+  static void configurationImportsInOneDirection(JavaClasses types) throws IOException {
+    List<String> order = new ArrayList<>(ModuleDiagramTest.packagesIn("Configuration packages"));
+    // The wiring, in the module's top package, comes last.
+    order.add("");
+    classes()
+        .that()
+        .resideInAnyPackage(rooms("configuration"))
+        .should(onlyKnow(ROOT + "configuration", order))
+        .check(types);
+  }
+
+  /** The wiring asks for what other features have registered, and passes that on. */
+  @ArchTest
+  static final ArchRule configurationLooksNothingUp =
+      noClasses()
+          .that()
+          .resideInAnyPackage(rooms("configuration"))
+          .and()
+          .doNotBelongToAnyOf(ConfigurationFeature.class)
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(Extensions.class, ServiceLoader.class);
+
+  /**
+   * The store and the member see only keys. The exceptions have to run where no feature does: the
+   * undo log is replicated state, and a restore prepares a store before a member opens it.
+   */
+  @ArchTest
+  static void theCodeBelowConfigurationKnowsNoApplication(JavaClasses types) throws IOException {
+    List<String> packages = ModuleDiagramTest.packagesIn("Server packages");
+    JavaClasses below =
+        types.that(
+            resideInAnyPackage(
+                    rooms(packages.subList(0, packages.indexOf("rest") + 1).toArray(String[]::new)))
+                .and(resideOutsideOfPackages(rooms("input", "property"))));
+    Pattern concept = Pattern.compile("Application|Layer|Profile|Draft|Rollout|Approval");
+    Set<String> found = new TreeSet<>();
+    for (JavaClass type : below) {
+      for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+        JavaClass known = dependency.getTargetClass().getBaseComponentType();
+        String place = known.getPackageName();
+        // A span is only a range of characters in a value.
+        if (place.startsWith("io.holdfast.")
+            && !known.isEquivalentTo(SecretLines.Span.class)
+            && !place.matches("io\\.holdfast\\.(formats\\.text|api\\..*)")
+            && (place.startsWith("io.holdfast.formats.")
+                || concept.matcher(known.getSimpleName()).find())) {
+          String user = type.getPackageName().substring(ROOT.length());
+          found.add(user + " -> " + known.getSimpleName());
+        }
+      }
+    }
+    assertEquals(
+        new TreeSet<>(
+            Set.of(
+                "undo -> RecordedLayers",
+                "member.replica -> RecordedLayers",
+                "member.opening -> Assignment")),
+        found);
   }
 
   @ArchTest
@@ -175,13 +260,18 @@ class ArchitectureTest {
           .resideOutsideOfPackages(
               ROOT + "grpc..",
               ROOT + "rest..",
+              ROOT + "console..",
+              ROOT + "app.openapi..",
               ROOT + "transport..",
               ROOT + "apply.codec..",
+              ROOT + "backupfile.etcd..",
               ROOT + "input..",
+              ROOT + "property..",
               ROOT + "cli.access..",
               ROOT + "cli.application..",
               ROOT + "cli.audit..",
               ROOT + "cli.bench..",
+              ROOT + "cli.rpc..",
               ROOT + "cli.snapshot..")
           .should()
           .dependOnClassesThat()
@@ -192,7 +282,8 @@ class ArchitectureTest {
       noClasses()
           .that(DescribedPredicate.not(FEATURE_APIS))
           .and()
-          .resideOutsideOfPackages(rooms("grpc", "rest", "ops", "app", "schema.application"))
+          .resideOutsideOfPackages(
+              rooms("grpc", "rest", "ops", "console", "app", "configuration.check.application"))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(
@@ -216,10 +307,10 @@ class ArchitectureTest {
    * Not a field: those are read where tests are looked for, which is not in the module's folder.
    */
   @ArchTest
-  static void roomsKnowOnlyThoseBeforeThem(JavaClasses types) {
-    classes()
-        .should(onlyKnow(roomsInOrder(), "rooms that docs/internals/architecture.md names before"))
-        .check(types);
+  static void roomsKnowOnlyThoseBeforeThem(JavaClasses types) throws IOException {
+    List<String> order = new ArrayList<>(ModuleDiagramTest.packagesIn("Server packages"));
+    order.addAll(order.indexOf("app"), ModuleDiagramTest.packagesIn("Features"));
+    classes().should(onlyKnow("io.holdfast.server", order)).check(types);
   }
 
   /** A member is built in stages; see docs/internals/architecture.md. */
@@ -251,7 +342,8 @@ class ArchitectureTest {
       noClasses()
           .that(DescribedPredicate.not(FEATURE_APIS))
           .and()
-          .resideOutsideOfPackages(rooms("app", "grpc", "rest", "ops", "rollout.usecase"))
+          .resideOutsideOfPackages(
+              rooms("app", "grpc", "rest", "ops", "console", "configuration.change.usecase"))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(rooms("grpc", "rest", "ops"));
@@ -266,33 +358,19 @@ class ArchitectureTest {
           .resideInAnyPackage(rooms("raft", "wal", "backend"))
           .allowEmptyShould(true);
 
-  /** The table of rooms in docs/internals/architecture.md, from the ground floor up. */
-  private static List<String> roomsInOrder() {
-    try {
-      String page = Files.readString(Path.of("..", "docs", "internals/architecture.md"));
-      int begin = page.indexOf("## Server packages");
-      Matcher row =
-          Pattern.compile("(?m)^\\| `(\\w+)` \\|")
-              .matcher(page.substring(begin, page.indexOf("\n## ", begin)));
-      return Stream.concat(
-              row.results().map(found -> found.group(1)), ModuleDiagramTest.features().stream())
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static ArchCondition<JavaClass> onlyKnow(List<String> order, String description) {
-    return new ArchCondition<>("only know " + description) {
+  /** Each subpackage of {@code parent} depends only on those that come before it. */
+  private static ArchCondition<JavaClass> onlyKnow(String parent, List<String> order) {
+    return new ArchCondition<>("only know what docs/internals/architecture.md lists before them") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
-        int own = order.indexOf(roomOf(type));
+        int own = order.indexOf(subpackageOf(type, parent));
         if (own < 0) {
-          events.add(SimpleConditionEvent.violated(type, type.getName() + " is in no room"));
+          events.add(SimpleConditionEvent.violated(type, type.getName() + " is not listed"));
         }
         for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
           JavaClass known = dependency.getTargetClass();
-          if (known.getPackageName().startsWith(ROOT) && order.indexOf(roomOf(known)) > own) {
+          if (known.getPackageName().startsWith(parent)
+              && order.indexOf(subpackageOf(known, parent)) > own) {
             events.add(SimpleConditionEvent.violated(type, dependency.getDescription()));
           }
         }
@@ -300,8 +378,8 @@ class ArchitectureTest {
     };
   }
 
-  private static String roomOf(JavaClass type) {
-    return type.getPackageName().substring(ROOT.length()).split("\\.", -1)[0];
+  private static String subpackageOf(JavaClass type, String parent) {
+    return (type.getPackageName() + ".").substring(parent.length() + 1).split("\\.", -1)[0];
   }
 
   private static String[] rooms(String... names) {

@@ -60,21 +60,21 @@ class DeserialisationTest {
   void theLibrariesDeserialiseNothingEither() throws IOException {
     for (String module :
         List.of(
-            "adapters/common",
-            "adapters/openfeature",
-            "adapters/quarkus-scheduler",
-            "adapters/shedlock",
-            "adapters/spring-cloud-discovery",
-            "adapters/stork",
-            "api",
-            "driver",
-            "driver-cdi",
-            "formats",
-            "jdbc",
-            "config-core",
-            "config-source",
-            "spring-boot-starter")) {
-      try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
+            "config-source/adapters/common",
+            "config-source/adapters/openfeature",
+            "config-source/adapters/quarkus-scheduler",
+            "config-source/adapters/shedlock",
+            "config-source/adapters/spring-cloud-discovery",
+            "config-source/adapters/stork",
+            "driver/api",
+            "driver/core",
+            "driver/cdi",
+            "config-source/formats",
+            "driver/jdbc",
+            "config-source/core",
+            "config-source/microprofile",
+            "config-source/spring")) {
+      try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           assertFalse(WAYS.matcher(Files.readString(file)).find(), file::toString);
         }

@@ -46,8 +46,8 @@ class MessageTextTest {
           // They skip a warning that equals an earlier one.
           "ConnectionCalls",
           "MemberDiscovery",
-          // The stored record of a rollout has its reason only as text.
-          "Permissions");
+          // The rollouts of earlier releases have their reasons only as text.
+          "EarlierRecords");
 
   private static final String MESSAGE =
       "(?:\\b(?:get(?:Original|Localized)?Message|getDescription|getCancelReason|remedy|summary)\\(\\)"

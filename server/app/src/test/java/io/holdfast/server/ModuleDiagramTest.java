@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.xml.xpath.XPathExpressionException;
@@ -16,24 +17,35 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
-/** The diagram in docs/internals/architecture.md matches the poms and the registered features. */
+/** docs/internals/architecture.md matches the poms and the registered features. */
 @Tag("unit")
 class ModuleDiagramTest {
+  private static final String PAGE = "../../docs/internals/architecture.md";
+  private static final String ADAPTERS = "config-source/adapters";
   private static final String DEPENDENCIES =
       "/*/*[name()='dependencies']/*[not(*[name()='scope']='test')]/*[name()='artifactId']";
 
   static Set<String> features() throws IOException {
-    return namesInDiagram("(.*) -\\.-> core");
+    return Set.copyOf(packagesIn("Features"));
+  }
+
+  /** Returns the first column of the table in a section of the page. */
+  static List<String> packagesIn(String section) throws IOException {
+    String page = Files.readString(Path.of(PAGE));
+    int begin = page.indexOf("\n## " + section + "\n");
+    return Pattern.compile("(?m)^\\| `(\\w+)` \\|")
+        .matcher(page.substring(begin, page.indexOf("\n## ", begin + 1)))
+        .results()
+        .map(found -> found.group(1))
+        .toList();
   }
 
   @Test
   void theArrowsAreTheDependenciesOfThePoms() throws Exception {
     for (String module : inPom(".", "/*/*[name()='modules']/*")) {
-      if (!module.matches("adapters|integration-tests|(packaging|quarkus)/.*")) {
-        assertEquals(
-            namesInDiagram(module + " --> (.*)"),
-            inPom(module, DEPENDENCIES + "[starts-with(., 'holdfast-')]"),
-            module);
+      if (!module.matches(ADAPTERS + "|integration-tests|src/.*|.*/quarkus/application")) {
+        String name = inPom(module, "/*/*[name()='artifactId']").iterator().next();
+        assertEquals(namesInDiagram(name + " --> (.*)"), ownDependenciesOf(module), module);
       }
     }
   }
@@ -41,17 +53,21 @@ class ModuleDiagramTest {
   @Test
   void theAdaptersShareOneArrowAndDoNotDependOnEachOther() throws Exception {
     Set<String> used = new HashSet<>();
-    for (String module : inPom("adapters", "/*/*[name()='modules']/*")) {
-      used.addAll(inPom("adapters/" + module, DEPENDENCIES + "[starts-with(., 'holdfast-')]"));
+    for (String module : inPom(ADAPTERS, "/*/*[name()='modules']/*")) {
+      used.addAll(ownDependenciesOf(ADAPTERS + "/" + module));
     }
     used.remove("adapter-common");
     assertEquals(namesInDiagram("adapters --> (.*)"), used);
   }
 
+  private static Set<String> ownDependenciesOf(String module) throws XPathExpressionException {
+    return inPom(module, DEPENDENCIES + "[starts-with(., 'holdfast-')]");
+  }
+
   @Test
   void raftNeedsNoLibrary() throws Exception {
-    assertEquals(Set.of("common"), inPom("raft", DEPENDENCIES));
-    assertEquals(Set.of(), inPom("common", DEPENDENCIES));
+    assertEquals(Set.of("common"), inPom("server/raft", DEPENDENCIES));
+    assertEquals(Set.of(), inPom("server/common", DEPENDENCIES));
   }
 
   @Test
@@ -64,7 +80,7 @@ class ModuleDiagramTest {
   }
 
   private static Set<String> namesInDiagram(String line) throws IOException {
-    return namesIn("../docs/internals/architecture.md", " +" + line);
+    return namesIn(PAGE, " +" + line);
   }
 
   private static Set<String> namesIn(String file, String line) throws IOException {
@@ -76,7 +92,7 @@ class ModuleDiagramTest {
   }
 
   private static Set<String> inPom(String module, String path) throws XPathExpressionException {
-    InputSource pom = new InputSource(Path.of("..", module, "pom.xml").toUri().toString());
+    InputSource pom = new InputSource(Path.of("../..", module, "pom.xml").toUri().toString());
     Set<String> names = new HashSet<>();
     XPathFactory.newDefaultInstance()
         .newXPath()

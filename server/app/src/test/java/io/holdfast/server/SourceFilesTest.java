@@ -38,38 +38,18 @@ class SourceFilesTest {
   private static final int LINES_MAX = 700;
   private static final Pattern THREADS = Pattern.compile("(?i)thread|loop|timer");
   private static final int METHOD_LINES_MAX = 70;
-  private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
+  private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
   private static final String SERVER = Path.of("java", "io", "holdfast", "server").toString();
   static final List<Path> SOURCES =
-      Stream.of(
-              "adapters/common",
-              "adapters/openfeature",
-              "adapters/quarkus-scheduler",
-              "adapters/shedlock",
-              "adapters/spring-cloud-discovery",
-              "adapters/stork",
-              "api",
-              "common",
-              "raft",
-              "store",
-              "support",
-              "cli",
-              "server",
-              "driver",
-              "driver-cdi",
-              "formats",
-              "jdbc",
-              "config-core",
-              "config-source",
-              "spring-boot-starter",
-              "testing",
-              "quarkus/deployment")
-          .flatMap(module -> javaFilesBelow(ROOT.resolve(module).resolve("src/main/java")).stream())
+      Stream.of("server", "driver", "config-source")
+          .flatMap(folder -> javaFilesBelow(ROOT.resolve(folder)).stream())
+          .filter(file -> file.toString().contains(Path.of("src", "main", "java").toString()))
+          .filter(file -> !file.startsWith(ROOT.resolve("config-source/quarkus/application")))
           .toList();
 
   /** Both libraries have released it, in the package of the ConfigSource. */
   private static final Path LIVE =
-      ROOT.resolve("config-core/src/main/java/io/holdfast/config/Live.java");
+      ROOT.resolve("config-source/core/src/main/java/io/holdfast/config/Live.java");
 
   @Test
   void noPackageIsInTwoModules() {

@@ -1,9 +1,11 @@
 package io.holdfast.openfeature;
 
+import static io.holdfast.openfeature.Coercion.text;
+
 import dev.openfeature.sdk.EvaluationContext;
 import io.holdfast.formats.flags.Rule;
 import io.holdfast.formats.flags.SemanticVersion;
-import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,16 +23,6 @@ final class Targeting {
     data.put("$flagd", Map.of("flagKey", flag, "timestamp", System.currentTimeMillis() / 1000));
     Object result = JsonLogic.evaluate(rule, data);
     return Coercion.isNothing(result) ? Optional.empty() : Optional.of(text(result));
-  }
-
-  /**
-   * Converts a value to text. The text is hashed to assign users to variants, so its format must
-   * stay stable, also for arrays and objects.
-   */
-  private static String text(Object value) {
-    return value instanceof List<?> || value instanceof Map<?, ?>
-        ? value.toString()
-        : Coercion.text(value);
   }
 
   static Object compareTexts(List<Object> values, BiPredicate<String, String> test) {
@@ -58,12 +50,15 @@ final class Targeting {
     List<Object> buckets = values.subList(explicit ? 1 : 0, values.size());
     long total = 0;
     for (Object bucket : buckets) {
+      if (!isBucket(bucket)) {
+        return null;
+      }
       total += weight(bucket);
     }
     if (Coercion.isNothing(subject) || total > Integer.MAX_VALUE) {
       return null;
     }
-    int hash = MurmurHash3.hash32x86(text(subject).getBytes(StandardCharsets.UTF_8));
+    int hash = MurmurHash3.hash32x86(HashInput.of(subject));
     long position = (Integer.toUnsignedLong(hash) * total) >>> Integer.SIZE;
     for (Object bucket : buckets) {
       position -= weight(bucket);
@@ -78,17 +73,27 @@ final class Targeting {
     return data instanceof Map<?, ?> context
             && context.get("$flagd") instanceof Map<?, ?> flagd
             && context.get(EvaluationContext.TARGETING_KEY) instanceof String user
-        ? flagd.get("flagKey") + user
+            && !user.isEmpty()
+        ? Arrays.asList(flagd.get("flagKey"), user)
         : null;
   }
 
+  private static boolean isBucket(Object bucket) {
+    return bucket instanceof List<?> pair
+        && !pair.isEmpty()
+        && !(pair.get(0) instanceof List<?> || pair.get(0) instanceof Map<?, ?>)
+        && (pair.size() == 1
+            || Coercion.isNothing(pair.get(1))
+            || (pair.get(1) instanceof Number weight
+                && weight.doubleValue() % 1 == 0
+                && weight.doubleValue() >= Long.MIN_VALUE
+                && weight.doubleValue() <= Integer.MAX_VALUE));
+  }
+
   private static int weight(Object bucket) {
-    if (!(bucket instanceof List<?> pair) || pair.isEmpty()) {
-      return 0;
-    }
-    if (pair.size() == 1) {
-      return 1;
-    }
-    return pair.get(1) instanceof Number weight ? Math.max(0, (int) weight.doubleValue()) : 0;
+    List<?> pair = (List<?>) bucket;
+    return pair.size() > 1 && pair.get(1) instanceof Number weight
+        ? Math.max(0, (int) weight.doubleValue())
+        : 1;
   }
 }

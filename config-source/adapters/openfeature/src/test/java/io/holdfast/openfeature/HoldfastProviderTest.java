@@ -16,6 +16,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -135,10 +136,26 @@ class HoldfastProviderTest {
         .collect(Collectors.toSet());
   }
 
+  /** The expected variants are those that flagd 0.19 gives. */
+  @Test
+  void aValueOfAnyTypeGetsTheVariantThatFlagdGives() {
+    Map<String, Object> object = Map.of("bb", Arrays.asList(1, null), "c", "é");
+    Map<Object, Integer> variants =
+        Map.of(
+            "7", 56, 7, 40, 7.0, 40, -300L, 18, 1.5, 8, 0.1, 2, 100000.5, 42, 1e19, 52, true, 19,
+            object, 13);
+    variants.forEach(
+        (value, variant) -> {
+          List<Object> arguments = new ArrayList<>(List.of(value));
+          IntStream.range(0, 100).forEach(one -> arguments.add(List.of(one, 1)));
+          assertEquals(variant, Targeting.fractional(arguments, Map.of()), value::toString);
+        });
+  }
+
   @Test
   void raisingAPercentageKeepsItsUsers() {
-    // The exact number, because another hash would move the users of existing flags.
-    assertEquals(963, usersAt(10).size());
+    // As many as flagd 0.19 selects.
+    assertEquals(978, usersAt(10).size());
     assertTrue(usersAt(25).containsAll(usersAt(10)));
     assertEquals(10_000, usersAt(100).size());
   }

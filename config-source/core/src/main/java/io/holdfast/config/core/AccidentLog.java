@@ -5,6 +5,8 @@ import io.holdfast.config.core.keys.Retention.Accident;
 import io.holdfast.config.core.log.Loggers;
 import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.driver.Bytes;
+import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.keys.StoredProperty;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +24,13 @@ final class AccidentLog {
   private static final System.Logger LOG = Loggers.named("AccidentLog");
   private static final int NAMES_MAX = 100;
 
+  /** The number of properties from which the deletion of a layer is always logged. */
+  private static final int MANY_NAMES = 10;
+
   private final String store;
+
+  /** The first revision that was read from the store. */
+  private long startRevision = Long.MAX_VALUE;
 
   // The layers that were last logged as lost by the store, and the IDs of the clusters that were
   // logged as the wrong store. They keep the same message from being repeated.
@@ -40,7 +48,10 @@ final class AccidentLog {
    */
   void followed(Optional<Accident> accident, ConfigSnapshot before, ConfigSnapshot after) {
     wrongClusters.clear();
-    accident.ifPresent(kind -> logAccident(kind, before, after));
+    accident
+        .filter(kind -> kind != Accident.DELETED || isMassDeletion(before, after))
+        .ifPresent(kind -> logAccident(kind, before, after));
+    startRevision = Math.min(startRevision, after.revision());
     if (retained.equals(after.source().retainedLayers())) {
       return;
     }
@@ -57,6 +68,24 @@ final class AccidentLog {
               + clause("retaining the last known values", after.retainedNames())
               + ". Restore a backup, or write the cache back with `holdfast import --saved-values`");
     }
+  }
+
+  /**
+   * Returns whether a deletion changes many properties, or most of those that the instance has
+   * started with. The end of a temporary change or of a test also empties a layer, but with a few.
+   */
+  private boolean isMassDeletion(ConfigSnapshot before, ConfigSnapshot after) {
+    List<StoredProperty> lost =
+        before.differences(after).stream()
+            .filter(
+                name ->
+                    before.isListed(name)
+                        && !ProfileNames.isMarked(name)
+                        && before.differsIn(name, after))
+            .flatMap(name -> before.property(name).stream())
+            .toList();
+    long ofStart = lost.stream().filter(one -> one.modRevision() <= startRevision).count();
+    return lost.size() >= MANY_NAMES || (ofStart > 1 && 2 * ofStart > before.listedNames().size());
   }
 
   private void logAccident(Accident accident, ConfigSnapshot before, ConfigSnapshot after) {

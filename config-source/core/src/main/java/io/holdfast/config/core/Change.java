@@ -91,6 +91,11 @@ public record Change(
     return properties.keySet();
   }
 
+  /** Returns a copy that also lists these properties. */
+  public Change with(Map<String, Difference> more) {
+    return more.isEmpty() ? this : and(new Change(revision, more, Map.of(), false, arrivedNanos));
+  }
+
   /** Merges this change with a later one. */
   Change and(Change later) {
     Map<String, Difference> merged = new HashMap<>(properties);

@@ -12,9 +12,11 @@ import io.holdfast.formats.rollout.Evidence;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -78,7 +80,8 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
    * Starts the threads that apply changes, beginning with those that have arrived so far.
    *
    * @param start the values that the application has started with, and their outcome
-   * @param onApplied gets the accepted part of each change, which may be empty
+   * @param onApplied gets the accepted part of each change, which may be empty. A property that
+   *     needs a restart is included, with its previous value as both values
    */
   public final void begin(
       Adapter adapter,
@@ -110,15 +113,39 @@ public abstract class ChangeApplier implements ChangeListener, ApplicationStatus
         .ifPresent(one -> observers.accept(Change.none(one.revision())));
     applier.begin(
         change -> {
-          Snapshots before = last.accepted();
+          ChangeLoop.Result before = last;
           try {
             own.apply(this::report);
           } catch (RuntimeException | Error failure) {
             LOG.log(System.Logger.Level.WARNING, "a configuration change was not applied", failure);
-            report(new ChangeLoop.Result(latest.get(), before, failed(failure)));
+            report(new ChangeLoop.Result(latest.get(), before.accepted(), failed(failure)));
           }
-          observers.accept(Change.between(before, last.accepted()));
+          observers.accept(
+              Change.between(before.accepted(), last.accepted()).with(deferredSince(before)));
         });
+  }
+
+  /** Returns the properties that have got a new stored value for which they need a restart. */
+  private Map<String, Change.Difference> deferredSince(ChangeLoop.Result before) {
+    Set<String> required = last.outcome().restartRequired();
+    Map<String, Change.Difference> properties = new HashMap<>();
+    if (!required.isEmpty()) {
+      Set<String> news = new HashSet<>(required);
+      news.removeAll(before.outcome().restartRequired());
+      before.offered().changedIn(last.offered()).stream()
+          .filter(required::contains)
+          .forEach(news::add);
+      Change.between(last.accepted(), last.offered())
+          .properties()
+          .forEach(
+              (name, one) -> {
+                if (news.contains(name)) {
+                  properties.put(
+                      name, new Change.Difference(one.before(), one.before(), one.source()));
+                }
+              });
+    }
+    return properties;
   }
 
   /**

@@ -19,6 +19,12 @@ public final class ChangeTeller {
   /** Changes often come in bursts, and starting a thread takes about as long as applying one. */
   private static final long IDLE_MILLIS = 100;
 
+  private static final class Teller extends Thread {
+    Teller(Runnable work, String name) {
+      super(work, name);
+    }
+  }
+
   private final Executor thread;
   private Optional<Consumer<Change>> application = Optional.empty();
 
@@ -38,11 +44,16 @@ public final class ChangeTeller {
             TimeUnit.MILLISECONDS,
             new LinkedBlockingQueue<>(),
             work -> {
-              Thread created = new Thread(work, threadName);
+              Thread created = new Teller(work, threadName);
               created.setDaemon(true);
               created.setContextClassLoader(loader);
               return created;
             });
+  }
+
+  /** Returns whether the current thread applies changes or notifies observers of them. */
+  public static boolean isTelling() {
+    return Thread.currentThread() instanceof Teller;
   }
 
   /** Has the application told, also of what has come so far. */

@@ -34,6 +34,7 @@ import java.util.Map;
 final class FileJournal implements StartJournal {
   private static final System.Logger LOG = Loggers.named("FileJournal");
   private static final int FORMAT = 1;
+  static final int HEADER_BYTES = 2;
 
   private record Version(StartRecord record, StartValues good) {}
 
@@ -122,10 +123,10 @@ final class FileJournal implements StartJournal {
       return;
     }
     byte[] all = Files.readAllBytes(file);
-    if (all.length < 2 || all[0] != FORMAT) {
+    if (all.length < HEADER_BYTES || all[0] != FORMAT) {
       throw new UnusableException("the file is corrupt, or from a later release");
     }
-    byte[] content = seal.open(Arrays.copyOfRange(all, 2, all.length), all[1] == 1);
+    byte[] content = seal.open(Arrays.copyOfRange(all, HEADER_BYTES, all.length), all[1] == 1);
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(content));
     while (in.available() > 0) {
       versions.put(in.readUTF(), new Version(StartRecord.read(in), StartValues.read(in)));
@@ -153,7 +154,9 @@ final class FileJournal implements StartJournal {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     all.write(FORMAT);
     all.write(seal.encrypts() ? 1 : 0);
-    all.write(seal.close(content.toByteArray()));
-    SavedValues.replace(file, all.toByteArray());
+    synchronized (seal) {
+      all.write(seal.close(content.toByteArray()));
+      SavedValues.replace(file, all.toByteArray());
+    }
   }
 }

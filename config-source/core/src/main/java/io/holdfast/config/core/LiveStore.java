@@ -3,6 +3,7 @@ package io.holdfast.config.core;
 import static io.holdfast.config.core.StatusTracker.isTimeout;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.Layers;
 import io.holdfast.config.core.keys.Overlays;
 import io.holdfast.config.core.keys.SourceKeys;
 import io.holdfast.config.core.keys.StoredKeys;
@@ -16,6 +17,7 @@ import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.core.status.EvidenceSource;
 import io.holdfast.config.core.status.InstanceReport;
 import io.holdfast.config.core.status.Outcome;
+import io.holdfast.config.core.status.OwnWrites;
 import io.holdfast.config.core.status.StoreStatus;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
@@ -33,6 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +55,8 @@ public abstract class LiveStore implements AutoCloseable {
   private final SavedValuesEnvelope seal;
   private final StartHold hold;
   private final OverlayGate gate;
+  private final StoreWatch watch;
+  private final KeyLimit limit;
 
   /** Guards itself and the next three fields, and is taken before this object's own lock. */
   private final StoredKeys keys;
@@ -99,25 +105,27 @@ public abstract class LiveStore implements AutoCloseable {
     this.connection = SourceConnection.open(settings);
     this.gate = OverlayGate.on(connection);
     this.hold = new StartHold(settings.lastGoodStart().isPresent());
-    this.seal = new SavedValuesEnvelope(settings.savedValuesKey());
+    this.seal = CacheEncryption.envelope(settings, connection);
     this.endpoints = String.join(", ", connection.endpoints());
-    this.report =
-        settings
-            .report()
-            .map(
-                names ->
-                    new InstanceReport(
-                        connection,
-                        names,
-                        settings.layers(),
-                        this::hasApplied,
-                        this::evidence,
-                        () -> given().filter(values -> wrongStore.isEmpty()),
-                        () -> hold.between(snapshot)));
-    this.publisher = settings.schema().map(target -> new SchemaPublisher(connection, target));
+    this.limit = new KeyLimit(settings.keysMax());
+    this.watch = new StoreWatch(connection, settings, gate, new SnapshotKeeper());
+    Supplier<Layers> listed = settings.layers().following(() -> snapshot.source());
+    OwnWrites writes = new OwnWrites(connection, settings, listed);
+    this.report = settings.report().map(names -> newReport(writes, names));
+    this.publisher = settings.schema().map(target -> new SchemaPublisher(writes, target));
     Optional<Path> cache = LocalCache.file(settings);
-    this.saver = LocalCache.open(cache, settings, seal, connection).map(ValueSaver::new);
+    this.saver = LocalCache.open(cache, settings, seal, connection);
     this.savedServices = new SavedServices(cache, seal);
+  }
+
+  private InstanceReport newReport(OwnWrites writes, InstanceReport.Names names) {
+    return new InstanceReport(
+        writes,
+        names,
+        this::hasApplied,
+        this::evidence,
+        () -> given().filter(values -> wrongStore.isEmpty()),
+        () -> hold.between(snapshot));
   }
 
   /**
@@ -142,13 +150,17 @@ public abstract class LiveStore implements AutoCloseable {
     if (saved.isPresent() && container) {
       saver.ifPresent(ValueSaver::awaitFollower);
     }
-    new StoreWatch(connection, settings, gate, new SnapshotKeeper()).open();
+    watch.start();
     try {
       Optional<Long> timeout =
           new StartupWait(connection, settings)
               .until(loadedOrRefused, () -> saved.isEmpty() && advice().isEmpty());
       if (loaded.getCount() > 0 && !startsFromSaved()) {
-        absentAtStart(timeout.map(millis -> " within " + millis + " ms").orElse(""));
+        if (!settings.startEmpty()) {
+          close();
+        }
+        String within = timeout.map(millis -> " within " + millis + " ms").orElse("");
+        contact.startWithoutValues(settings, endpoints + within, lastFailure, advice());
       }
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
@@ -323,16 +335,9 @@ public abstract class LiveStore implements AutoCloseable {
     return true;
   }
 
-  private void absentAtStart(String within) {
-    if (!settings.startEmpty()) {
-      close();
-    }
-    contact.startWithoutValues(settings, endpoints + within, lastFailure);
-  }
-
   /** The remedy, if the store has refused the credentials or denied a layer. */
   private Optional<String> advice() {
-    return lastFailure.flatMap(failure -> StatusTracker.advice(failure, settings.layers()));
+    return lastFailure.flatMap(failure -> StatusTracker.advice(failure, watch.layers()));
   }
 
   protected final void tellReaders(Change change) {
@@ -374,11 +379,16 @@ public abstract class LiveStore implements AutoCloseable {
     saver.ifPresent(ValueSaver::write);
   }
 
+  /** Leaves the rollouts and removes the report. The values still follow the store. */
+  public void stopReporting() {
+    rollouts.close();
+    report.ifPresent(InstanceReport::close);
+  }
+
   @Override
   public void close() {
     closed = true;
-    rollouts.close();
-    report.ifPresent(InstanceReport::close);
+    stopReporting();
     publisher.ifPresent(SchemaPublisher::close);
     connection.close();
     saver.ifPresent(ValueSaver::close);
@@ -394,25 +404,15 @@ public abstract class LiveStore implements AutoCloseable {
     if (wrongStore.isPresent()) {
       return keepStored(Map.of(ConfigSetting.STORE_NAME.key(), wrongStore.get()));
     }
-    boolean fits = keys.size() <= settings.keysMax();
+    boolean fits = keys.size() <= limit.max();
     contact.takesOver(fits && source.retained().isEmpty());
     if (fits) {
       return takeOver();
     }
-    String tooMany =
-        "the application has "
-            + keys.size()
-            + " keys at revision "
-            + keysRevision
-            + ", more than "
-            + ConfigSetting.KEYS_MAX.key()
-            + "="
-            + settings.keysMax()
-            + " allows; keeping the values of revision "
-            + snapshot.revision();
+    String tooMany = limit.exceeded(keys.size(), keysRevision, snapshot.revision());
     LOG.log(System.Logger.Level.ERROR, tooMany);
     lastFailure = Optional.of(new IllegalStateException(tooMany));
-    return keepStored(tooManyKeys());
+    return keepStored(limit.rejection());
   }
 
   private List<String> keepStored(Map<String, String> reasons) {
@@ -424,19 +424,12 @@ public abstract class LiveStore implements AutoCloseable {
     return List.of();
   }
 
-  private Map<String, String> tooManyKeys() {
-    return Map.of(
-        ConfigSetting.KEYS_MAX.key(),
-        "the application has more than "
-            + settings.keysMax()
-            + " keys; delete some, or raise the limit");
-  }
-
   private List<String> takeOver() {
     Map<String, Optional<StoredProperty>> updates = keys.takeUpdates();
+    overlays.follow(source);
     boolean otherOverlays = overlays.takeChanged();
-    boolean fits = overlays.size() <= settings.keysMax();
-    Map<String, String> present = fits ? overlays.problems() : tooManyKeys();
+    boolean fits = overlays.size() <= limit.max();
+    Map<String, String> present = fits ? overlays.problems() : limit.rejection();
     // Under the lock, since the saved values may become the snapshot until the first listing.
     synchronized (this) {
       ConfigSnapshot next = ofKeys().with(keysRevision, updates).from(source);
@@ -529,7 +522,12 @@ public abstract class LiveStore implements AutoCloseable {
   private final class Overlaid implements Candidate {
     @Override
     public boolean reads(Bytes key) {
-      return settings.layers().contains(key);
+      return watch.layers().contains(key) || key.equals(settings.layers().listKey());
+    }
+
+    @Override
+    public Optional<Future<?>> loadLayers(String run, List<KeyChange> changes) {
+      return overlays.layersOf(changes).map(layers -> watch.include(run, layers));
     }
 
     @Override
@@ -547,6 +545,9 @@ public abstract class LiveStore implements AutoCloseable {
       synchronized (keys) {
         overlays.endAt(run, revision);
         swap();
+      }
+      if (revision == 0) {
+        watch.exclude(run);
       }
     }
 
@@ -618,7 +619,7 @@ public abstract class LiveStore implements AutoCloseable {
       }
       // An unreadable key finds its former properties there.
       ConfigSnapshot lastGood =
-          loaded.getCount() > 0 || !announced.retained().isEmpty()
+          loaded.getCount() > 0 || !announced.retained().isEmpty() || !replaced
               ? stored()
               : ConfigSnapshot.EMPTY;
       synchronized (keys) {
@@ -633,9 +634,7 @@ public abstract class LiveStore implements AutoCloseable {
         swap();
       }
       report.ifPresent(instance -> instance.runs(ofKeys().revision()));
-      if (replaced) {
-        report.ifPresent(InstanceReport::storeReplaced);
-      }
+      report.filter(any -> replaced).ifPresent(InstanceReport::storeReplaced);
       loadedOrRefused.countDown();
     }
 
@@ -654,7 +653,7 @@ public abstract class LiveStore implements AutoCloseable {
 
     @Override
     public void onConnected(String endpoint) {
-      contact.found(endpoint, snapshot, settings.layers());
+      contact.found(endpoint, snapshot, watch.layers());
     }
 
     @Override
@@ -667,7 +666,7 @@ public abstract class LiveStore implements AutoCloseable {
     }
 
     private boolean needNotWait(HoldfastException cause) {
-      return (saved.isPresent() || settings.readOnly()) && !isTimeout(cause);
+      return (saved.isPresent() || settings.isOptionalInDevMode()) && !isTimeout(cause);
     }
 
     /** A refusal says more than a timeout before or after it. */

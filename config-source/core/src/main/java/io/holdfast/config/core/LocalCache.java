@@ -44,7 +44,7 @@ final class LocalCache {
    * Opens the local cache, if there is one. Also passes the member addresses that the previous run
    * has saved beside the cache file to the connection, and saves them again when they change.
    */
-  static Optional<SavedValues> open(
+  static Optional<ValueSaver> open(
       Optional<Path> file,
       SourceSettings settings,
       SavedValuesEnvelope seal,
@@ -57,7 +57,9 @@ final class LocalCache {
                 connection));
     return file.map(
         values ->
-            new SavedValues(values, settings.layers().toString(), seal, settings.localCache()));
+            new ValueSaver(
+                new SavedValues(
+                    values, settings.layers().toString(), seal, settings.localCache())));
   }
 
   private static Optional<Path> createDirectory(SourceSettings settings) {

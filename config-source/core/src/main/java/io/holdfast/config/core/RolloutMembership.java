@@ -2,6 +2,7 @@ package io.holdfast.config.core;
 
 import io.holdfast.config.core.rollout.Participant;
 import io.holdfast.config.core.rollout.ReadinessCheck;
+import io.holdfast.config.core.status.ErrorSources;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -76,11 +77,11 @@ public final class RolloutMembership {
 
   /**
    * Called when the CDI or Spring container starts. Rollouts may now select this instance, and
-   * judge its health by these readiness checks.
+   * judge its health by these readiness checks and by its errors.
    */
-  public synchronized void attach(Supplier<List<ReadinessCheck>> checks) {
+  public synchronized void attach(Supplier<List<ReadinessCheck>> checks, ErrorSources errors) {
     hadContainer = true;
-    presentOrNew().ifPresent(one -> one.attach(checks));
+    presentOrNew().ifPresent(one -> one.attach(checks, errors));
   }
 
   /** Called when the container has run the application's startup code. */
@@ -94,7 +95,7 @@ public final class RolloutMembership {
    */
   public synchronized void startedWithoutContainer() {
     if (!hadContainer) {
-      presentOrNew().ifPresent(one -> one.attach(List::of));
+      presentOrNew().ifPresent(one -> one.attach(List::of, ErrorSources.standard()));
       started();
     }
   }

@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
+import java.util.stream.Stream;
 
 /**
  * The service discovery lists in the local cache. Each has its own file, so that instances that
@@ -36,8 +38,22 @@ public final class SavedServices {
    * @param seal protects the content of the files, including any encryption
    */
   SavedServices(Optional<Path> values, SavedValuesEnvelope seal) {
-    this.directory = values.map(file -> file.resolveSibling(file.getFileName() + ".services"));
+    this.directory = values.map(SavedServices::beside);
     this.seal = seal;
+  }
+
+  private static Path beside(Path values) {
+    return values.resolveSibling(values.getFileName() + ".services");
+  }
+
+  /** Returns the files of all lists beside a cache file, without those that are being written. */
+  static List<Path> files(Path values) throws IOException {
+    if (!Files.isDirectory(beside(values))) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(beside(values))) {
+      return all.filter(file -> !file.getFileName().toString().contains(".")).toList();
+    }
   }
 
   /**
@@ -49,7 +65,7 @@ public final class SavedServices {
       return Optional.empty();
     }
     try {
-      byte[] content = seal.open(Files.readAllBytes(file(name)), seal.encrypts());
+      byte[] content = seal.open(Files.readAllBytes(file(name)));
       return Optional.of(new String(content, UTF_8));
     } catch (IOException | SavedFile.UnusableException unusable) {
       LOG.log(
@@ -73,7 +89,9 @@ public final class SavedServices {
 
   private synchronized void flush(String name) {
     try {
-      SavedValues.replace(file(name), seal.close(pending.remove(name).getBytes(UTF_8)));
+      synchronized (seal) {
+        SavedValues.replace(file(name), seal.close(pending.remove(name).getBytes(UTF_8)));
+      }
       failing = false;
     } catch (IOException unwritable) {
       if (!failing) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The files of the local cache: the last good values in a {@link SavedFile}, for starting without
@@ -63,6 +64,11 @@ final class SavedValues {
     this.file = file;
     this.owner = owner;
     this.seal = seal;
+  }
+
+  /** Starts to keep this cache's files encrypted with the current credentials. */
+  CacheEncryption followCredentials() {
+    return new CacheEncryption(file, seal);
   }
 
   /** The content of a cache file: a snapshot, and when it was saved. */
@@ -133,8 +139,8 @@ final class SavedValues {
     }
     write(before, previous(0));
     LOG.log(
-        System.Logger.Level.WARNING,
-        "the previous values are kept in {0}; if the change was an accident, and not a revert or another intended deletion, `holdfast import --saved-values` writes them back",
+        System.Logger.Level.INFO,
+        "the previous values are kept in {0}; `holdfast import --saved-values` writes them back",
         previous(0));
   }
 
@@ -160,7 +166,7 @@ final class SavedValues {
   }
 
   private Path previous(int index) {
-    return file.resolveSibling(file.getFileName() + PREVIOUS.get(index));
+    return files(file).get(1 + index);
   }
 
   /** Replaces the cached values atomically; after a failure, the previous file is intact. */
@@ -179,7 +185,16 @@ final class SavedValues {
             source.clusterId(),
             source.toSaved(),
             source.retained());
-    replace(target, content.toBytes(seal));
+    synchronized (seal) {
+      replace(target, content.toBytes(seal));
+    }
+  }
+
+  /** Returns the paths of a cache file and its backups, which may not exist. */
+  static List<Path> files(Path file) {
+    return Stream.concat(Stream.of(""), PREVIOUS.stream())
+        .map(suffix -> file.resolveSibling(file.getFileName() + suffix))
+        .toList();
   }
 
   /** Replaces a file as a whole, with one that only its owner may read. */

@@ -7,9 +7,11 @@ import io.holdfast.config.core.log.Loggers;
 import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.config.core.settings.StartSettings;
+import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.shared.internal.StartCalls;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.saved.SavedValuesEnvelope;
@@ -17,6 +19,7 @@ import io.holdfast.formats.saved.StartRecord.Verdict;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -64,7 +67,7 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
   }
 
   private Optional<StartAttempt> unrecorded(ConfigSnapshot values) {
-    return attempt(storeJournal(), StartAttempt.Kind.UNRECORDED, values, values);
+    return attempt(storeJournal(values), StartAttempt.Kind.UNRECORDED, values, values);
   }
 
   private Optional<StartAttempt> attempt(
@@ -75,8 +78,8 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
     return Optional.of(attempt);
   }
 
-  private StoreJournal storeJournal() {
-    ApplicationKeys own = settings.layers().application();
+  private StoreJournal storeJournal(ConfigSnapshot values) {
+    ApplicationKeys own = settings.layers().listedIn(values.source()).application();
     return new StoreJournal(
         connection.unwrap(StartCalls.class),
         new StartCalls.Attempt(
@@ -92,17 +95,13 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
 
   private Optional<StartAttempt> beginInStore(ConfigSnapshot current)
       throws IOException, InterruptedException {
-    StoreJournal journal = storeJournal();
+    StoreJournal journal = storeJournal(current);
     try {
       return begin(journal, current, true);
     } catch (HoldfastException failure) {
       if (failure.errorState() != ErrorState.NOT_SUPPORTED) {
         throw failure;
       }
-    }
-    if (journal.calls().canPurge()) {
-      deleteFile();
-      return unprotected("the store runs an earlier release; upgrade all members");
     }
     return settings.savedValues().isPresent()
         ? beginInFile(current)
@@ -138,11 +137,17 @@ record StartChooser(Connection connection, SourceSettings settings, SavedValuesE
       return Optional.empty();
     }
     boolean fallsBack = choice.verdict() == Verdict.FALL_BACK;
-    SourceKeys source = SourceKeys.of(choice.keys());
+    // The store records starts for each list of shared layers, so its keys lack the list.
+    Bytes listKey = settings.layers().listKey();
+    List<KeyValue> chosen = new ArrayList<>(choice.keys());
+    if (chosen.stream().noneMatch(key -> key.key().equals(listKey))) {
+      current.source().find(listKey).ifPresent(chosen::add);
+    }
+    SourceKeys source = SourceKeys.of(chosen);
     ConfigSnapshot values = current;
     if (fallsBack || !source.hasContentOf(current.source())) {
       StoredKeys keys = new StoredKeys(settings.layers(), settings.documents());
-      keys.replaceAll(choice.keys(), List.of(), ConfigSnapshot.EMPTY);
+      keys.replaceAll(chosen, List.of(), ConfigSnapshot.EMPTY);
       values = ConfigSnapshot.EMPTY.with(choice.revision(), keys.takeUpdates()).from(source);
     }
     return fallsBack

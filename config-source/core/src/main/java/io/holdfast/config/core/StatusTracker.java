@@ -113,13 +113,14 @@ final class StatusTracker {
    *
    * @throws IllegalStateException unless the settings allow a start without them
    */
-  void startWithoutValues(SourceSettings settings, String store, Optional<Throwable> failure) {
+  void startWithoutValues(
+      SourceSettings settings, String store, Optional<Throwable> failure, Optional<String> advice) {
     missingAtStart();
     String reason =
         "cannot load values from the configuration store at "
             + store
             + failure.map(one -> ": " + one.getMessage()).orElse("");
-    Optional<String> advice = failure.flatMap(one -> advice(one, settings.layers()));
+
     if (!settings.startEmpty()) {
       String cache =
           settings.localCache() || settings.savedValues().isPresent()

@@ -1,6 +1,7 @@
 package io.holdfast.config.core;
 
 import io.holdfast.config.core.keys.ConfigSnapshot;
+import io.holdfast.config.core.keys.Layers;
 import io.holdfast.config.core.keys.Retention;
 import io.holdfast.config.core.keys.Retention.Accident;
 import io.holdfast.config.core.keys.Retention.Past;
@@ -10,8 +11,11 @@ import io.holdfast.config.core.rollout.OverlayGate;
 import io.holdfast.config.core.settings.SourceSettings;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
+import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.Watch;
 import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
@@ -20,11 +24,13 @@ import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.shared.internal.ClusterListener;
 import io.holdfast.driver.shared.internal.Failures;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +38,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Watches an application's layers, and protects it if the store is replaced or loses data. Nothing
  * is passed on from a store with the wrong name, and lost keys that {@link Retention} keeps are
- * added back. Thread-safe; the receiver is called with this object's lock held.
+ * added back. When the list of shared layers changes, the watch is reopened, so that the new layers
+ * arrive at one revision. Thread-safe; the receiver is called with this object's lock held.
  */
 final class StoreWatch {
   private static final System.Logger LOG = Loggers.named("StoreWatch");
@@ -70,7 +77,7 @@ final class StoreWatch {
   private final SourceSettings settings;
   private final OverlayGate gate;
   private final Receiver receiver;
-  private final Retention retention;
+  private final LayerSelection selection;
   private final AccidentLog log;
   private final Bytes nameKey;
 
@@ -80,32 +87,111 @@ final class StoreWatch {
    */
   private int wrongListings;
 
+  private boolean hasDelivered;
+  private Retention retention;
+  private Attempt current;
+
   StoreWatch(Connection connection, SourceSettings settings, OverlayGate gate, Receiver receiver) {
     this.connection = connection;
     this.settings = settings;
     this.gate = gate;
     this.receiver = receiver;
-    this.retention = new Retention(settings.layers(), settings.retains(), receiver.stored());
+    this.selection = new LayerSelection(settings.layers());
     this.log = new AccidentLog(String.join(", ", connection.endpoints()));
     this.nameKey = settings.layers().storeNameKey();
   }
 
-  /** Watches until the connection is closed. */
-  synchronized void open() {
-    Attempt attempt = new Attempt();
-    attempt.watch = connection.watchAll(settings.layers().ranges(), attempt);
+  /** Watches until the connection is closed. The receiver has the cached values by now. */
+  synchronized void start() {
+    ConfigSnapshot cached = receiver.stored();
+    selection.follow(cached.source().find(selection.listKey()));
+    retention = new Retention(selection.watched(), settings.retains(), cached);
+    open();
+  }
+
+  private synchronized void open() {
+    current = new Attempt();
+    current.watch = connection.watchAll(selection.ranges(), current);
+  }
+
+  /** Returns the layers of the latest list of shared layers that is known. */
+  Layers layers() {
+    return selection.listed();
+  }
+
+  /**
+   * Also watches the layers of a rollout's list, until it is stored or {@link #exclude} is called.
+   *
+   * @return completes once the receiver has their keys; fails if the store denies access to them
+   */
+  synchronized CompletableFuture<Void> include(String run, Layers layers) {
+    CompletableFuture<Void> loaded = selection.include(run, layers);
+    if (!current.endIfOutdated() && !current.ended && current.delivered) {
+      selection.loaded();
+    }
+    return loaded;
+  }
+
+  synchronized void exclude(String run) {
+    selection.exclude(run);
+    current.endIfOutdated();
+  }
+
+  /**
+   * Finds out what a denied watch should leave out: the list itself, a layer that is no longer in
+   * it, or a layer of a rollout.
+   */
+  @SuppressWarnings("FutureReturnValueIgnored") // The callback handles success and failure.
+  private void examineDenial(Throwable denial) {
+    CompletableFuture.completedFuture(RangeRequest.of(KeyRange.single(selection.listKey())))
+        .thenCompose(request -> connection.async().range(request))
+        .whenComplete(
+            (found, failure) -> {
+              synchronized (this) {
+                if (failure != null && isDenial(Failures.known(failure))) {
+                  selection.setListDenied(true);
+                  reopenAfter(0);
+                } else if ((failure == null && follows(found.keyValues()))
+                    || selection.abandonTried(denial)) {
+                  reopenAfter(0);
+                } else {
+                  refused(denial);
+                }
+              }
+            });
+  }
+
+  /** A running instance ignores a missing list, because a rebuilt store also lacks the roles. */
+  private boolean follows(List<KeyValue> list) {
+    return (!hasDelivered || !list.isEmpty()) && selection.follow(list.stream().findAny());
+  }
+
+  private void refused(Throwable cause) {
+    selection.setListDenied(false);
+    reopenAfter(TimeUnit.SECONDS.toMillis(REJECTED_SECONDS));
+    receiver.onClosed(Optional.of(cause));
+  }
+
+  private static boolean isDenial(Throwable failure) {
+    return failure instanceof HoldfastException known
+        && known.errorState() == ErrorState.PERMISSION_DENIED;
   }
 
   private void reopenAfter(long millis) {
-    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
-        .execute(
-            () -> {
-              try {
-                open();
-              } catch (HoldfastException closedMeanwhile) {
-                LOG.log(System.Logger.Level.DEBUG, "cannot reopen the watch", closedMeanwhile);
-              }
-            });
+    if (millis == 0) {
+      // The application may keep the threads of the common pool busy.
+      reopen();
+    } else {
+      CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(this::reopen);
+    }
+  }
+
+  private void reopen() {
+    try {
+      open();
+    } catch (HoldfastException closedMeanwhile) {
+      LOG.log(System.Logger.Level.DEBUG, "cannot reopen the watch", closedMeanwhile);
+    }
   }
 
   private static long retryMillis() {
@@ -129,8 +215,10 @@ final class StoreWatch {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
     private final long formerCluster = retention.known().clusterId();
+    private final Layers watched = selection.watched();
     private Watch watch;
     private Cluster cluster;
+    private boolean delivered;
     private boolean asking;
     private boolean ended;
 
@@ -151,6 +239,17 @@ final class StoreWatch {
       ended = true;
       watch.close();
       reopenAfter(reopenMillis);
+    }
+
+    /** Reopens the watch if other layers are needed now, and returns whether it has. */
+    private boolean endIfOutdated() {
+      boolean outdated =
+          !ended
+              && !Set.copyOf(watched.prefixes()).equals(Set.copyOf(selection.watched().prefixes()));
+      if (outdated) {
+        end(0);
+      }
+      return outdated;
     }
 
     @Override
@@ -206,6 +305,7 @@ final class StoreWatch {
         return;
       }
       cluster.prefer();
+      retention.use(watched);
       Map<String, CompletableFuture<Past>> asked = new HashMap<>();
       retention
           .vanishedIn(listing.keyValues())
@@ -217,7 +317,7 @@ final class StoreWatch {
           () -> {
             Map<String, Past> pasts = new HashMap<>();
             asked.forEach((layer, past) -> pasts.put(layer, past.join()));
-            passOn(listing, pasts);
+            passOn(withList(listing, pasts), pasts);
           });
     }
 
@@ -241,7 +341,27 @@ final class StoreWatch {
       }
     }
 
+    /** Adds the last known list to a listing if that cannot have it, or the store has lost it. */
+    private WatchResync withList(WatchResync listing, Map<String, Past> pasts) {
+      boolean lost =
+          settings.retains() && pasts.values().stream().anyMatch(past -> past != Past.HAD_KEYS);
+      List<KeyValue> keys = new ArrayList<>(listing.keyValues());
+      if (listIn(keys).isEmpty() && (lost || !selection.watchesList())) {
+        retention.known().find(selection.listKey()).ifPresent(keys::add);
+      }
+      return new WatchResync(
+          listing.revision(), listing.initial(), keys, List.of(), false, listing.storeReplaced());
+    }
+
+    private Optional<KeyValue> listIn(List<KeyValue> keys) {
+      return keys.stream().filter(key -> key.key().equals(selection.listKey())).findAny();
+    }
+
     private void passOn(WatchResync listing, Map<String, Past> pasts) {
+      selection.follow(listIn(listing.keyValues()));
+      if (endIfOutdated()) {
+        return;
+      }
       ConfigSnapshot before = receiver.stored();
       Retention.Step<KeyValue> step = retention.listed(listing, cluster.id(), pasts);
       // Also treat the store as replaced if this instance was connected to a store with the wrong
@@ -254,6 +374,9 @@ final class StoreWatch {
       receiver.onResync(
           new WatchResync(
               listing.revision(), listing.initial(), step.items(), List.of(), false, replaced));
+      delivered = true;
+      hasDelivered = true;
+      selection.loaded();
       log.followed(step.accident(), before, receiver.stored());
     }
 
@@ -289,11 +412,27 @@ final class StoreWatch {
         leaveWrongStore();
         return;
       }
+      if (changesLayers(batch)) {
+        end(0);
+        return;
+      }
       ConfigSnapshot before = receiver.stored();
       Retention.Step<WatchEvent> step = retention.changed(batch);
       receiver.onSource(retention.known());
       receiver.onEvents(new WatchBatch(batch.revision(), step.items()));
       log.followed(step.accident(), before, receiver.stored());
+    }
+
+    private boolean changesLayers(WatchBatch batch) {
+      return batch.events().stream()
+          .filter(event -> event.keyValue().key().equals(selection.listKey()))
+          .reduce((earlier, later) -> later)
+          .map(
+              last ->
+                  selection.follow(
+                      Optional.of(last.keyValue())
+                          .filter(any -> last.type() == WatchEvent.Type.PUT)))
+          .orElse(false);
     }
 
     @Override
@@ -315,8 +454,13 @@ final class StoreWatch {
     public void onClosed(Optional<Throwable> cause) {
       synchronized (StoreWatch.this) {
         if (!ended && cause.isPresent()) {
-          end(TimeUnit.SECONDS.toMillis(REJECTED_SECONDS));
-          receiver.onClosed(cause);
+          ended = true;
+          watch.close();
+          if (isDenial(cause.get()) && selection.watchesList()) {
+            examineDenial(cause.get());
+          } else {
+            refused(cause.get());
+          }
         }
         ended = true;
       }

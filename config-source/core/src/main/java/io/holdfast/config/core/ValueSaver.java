@@ -37,6 +37,7 @@ public final class ValueSaver implements AutoCloseable {
   }
 
   private final SavedValues file;
+  private final CacheEncryption encryption;
 
   /** Held while the file is written, and taken before this object's own lock. */
   private final Object writing = new Object();
@@ -84,6 +85,7 @@ public final class ValueSaver implements AutoCloseable {
 
   ValueSaver(SavedValues file) {
     this.file = file;
+    this.encryption = file.followCredentials();
   }
 
   /** Reads the local cache. An unusable file is logged, and treated as absent. */
@@ -208,6 +210,7 @@ public final class ValueSaver implements AutoCloseable {
   public void close() {
     leaveToFollower();
     write();
+    encryption.close();
   }
 
   /** Writes the pending values now, and waits for the disk. */
@@ -223,6 +226,7 @@ public final class ValueSaver implements AutoCloseable {
         savedAtNanos = System.nanoTime();
       }
       unkept = unkept.or(() -> before);
+      encryption.update();
       taken.ifPresent(this::writeFile);
     }
   }

@@ -220,7 +220,7 @@ class AccidentSimulationTest {
     List<KeyValue> listing = List.copyOf(now().values());
     Map<String, Past> pasts = new HashMap<>();
     retention.vanishedIn(listing).forEach(layer -> pasts.put(layer, past(layer)));
-    WatchResync resync = new WatchResync(history.size(), true, listing, List.of(), true);
+    WatchResync resync = new WatchResync(history.size(), true, listing, List.of(), true, false);
     Retention.Step<KeyValue> step = retention.listed(resync, 1, pasts);
     keys.replaceAll(step.items(), snapshot.properties().keySet(), snapshot);
     ConfigSnapshot before = takeOver();

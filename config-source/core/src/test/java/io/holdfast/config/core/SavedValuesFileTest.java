@@ -116,6 +116,20 @@ class SavedValuesFileTest {
     assertEquals(SNAPSHOT, file("demo", "").read().orElseThrow().snapshot());
   }
 
+  /** The bytes are {@link #SNAPSHOT} in the format that has no mark for literal values. */
+  @Test
+  void formatTwoStillOpens() throws Exception {
+    Files.write(
+        Files.createDirectory(directory.resolve("new")).resolve("config.saved"),
+        Base64.getDecoder()
+            .decode(
+                "aG9sZGZhc3QtY29uZmlnAgAfMR0j30D9zBPM5GsUCzZ8zJTp7gvdRbulT37IYbkxiAAAAARkZW1vAAAB"
+                    + "orS2L0gAAAAAAAAABwAAAAIAAAALZGIucGFzc3dvcmQAAAAGY2FuYXJ5AAAAF2NvbmZpZy9kZW1vL2Ri"
+                    + "L3Bhc3N3b3JkAAAAAAAAAAcAAAAACGdyZWV0aW5nAAAABWdyw7xuAAAAFGNvbmZpZy9kZW1vL2dyZWV0"
+                    + "aW5nAAAAAAAAAAUAAQAAAAAAAAAAAAAAAAAAAAA="));
+    assertEquals(SNAPSHOT, file("demo", "").read().orElseThrow().snapshot());
+  }
+
   @Test
   void keysThatAreDerivedFromAnEarlierFileGiveTheSameValues() throws Exception {
     ConfigSnapshot original =
@@ -186,23 +200,18 @@ class SavedValuesFileTest {
 
   private static ConfigSnapshot snapshotOf(List<KeyValue> listing) {
     Retention retention = new Retention(LAYERS, true, ConfigSnapshot.EMPTY);
-    retention.listed(new WatchResync(2, true, listing, List.of(), true), 1, Map.of());
+    retention.listed(new WatchResync(2, true, listing, List.of(), true, false), 1, Map.of());
     StoredKeys keys = new StoredKeys(LAYERS, true);
     keys.replaceAll(listing, List.of(), ConfigSnapshot.EMPTY);
     return ConfigSnapshot.EMPTY.with(2, keys.takeUpdates()).from(retention.known());
   }
 
   @Test
-  void onlyALiteralValueNeedsFormatThree() throws Exception {
+  void aLiteralValueStaysLiteral() throws Exception {
     StoredProperty literal = new StoredProperty("\\$\\$", "config/demo/a", 8).asLiteral("$$");
-    for (ConfigSnapshot snapshot :
-        List.of(SNAPSHOT, SNAPSHOT.with(8, Map.of("a", Optional.of(literal))))) {
-      file("demo", "").write(snapshot);
-      assertEquals(snapshot, file("demo", "").read().orElseThrow().snapshot());
-      assertEquals(
-          snapshot.equals(SNAPSHOT) ? 2 : 3,
-          Files.readAllBytes(directory.resolve("new/config.saved"))["holdfast-config".length()]);
-    }
+    ConfigSnapshot snapshot = SNAPSHOT.with(8, Map.of("a", Optional.of(literal)));
+    file("demo", "").write(snapshot);
+    assertEquals(snapshot, file("demo", "").read().orElseThrow().snapshot());
   }
 
   @Test
@@ -219,7 +228,7 @@ class SavedValuesFileTest {
     return assertThrows(UnusableException.class, () -> file(owner, key).read()).getMessage();
   }
 
-  /** The file is kept waiting by its seal, whose key is derived under a lock. */
+  /** The file is kept waiting by its seal, which each writer locks. */
   @Test
   void whoeverHasValuesSavedDoesNotWaitForTheFile() throws Exception {
     SavedValuesEnvelope seal = new SavedValuesEnvelope(Optional.of("a passphrase"));
@@ -243,6 +252,6 @@ class SavedValuesFileTest {
   private static boolean isWaitingForSeal() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
-        .anyMatch(frame -> frame.getClassName().equals(SavedValuesEnvelope.class.getName()));
+        .anyMatch(frame -> frame.getClassName().equals(SavedValues.class.getName()));
   }
 }

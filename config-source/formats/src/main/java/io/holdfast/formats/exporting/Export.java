@@ -2,13 +2,13 @@ package io.holdfast.formats.exporting;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
@@ -233,6 +233,7 @@ public final class Export {
   private String flat(SortedMap<Octets, StoredValue> keys) {
     SortedMap<String, String> texts = new TreeMap<>();
     SortedMap<String, Object> values = new TreeMap<>();
+    SortedMap<String, String> types = new TreeMap<>();
     keys.forEach(
         (key, stored) -> {
           String name =
@@ -242,10 +243,21 @@ public final class Export {
           if (text.isEmpty() && syntax != Syntax.YAML) {
             throw unfit("the value of " + name + " is not text, which only YAML can hold");
           }
+          if (text.filter(value -> TypeComments.isNeeded(name, value, stored)).isPresent()) {
+            if (syntax == Syntax.JSON && stored.isLiteral()) {
+              throw unfit("the value of " + name + " is literal, which flat JSON cannot record");
+            }
+            if (syntax == Syntax.JSON && TypeComments.isDocumentByType(name, stored)) {
+              throw unfit(
+                  name + " is a document by its content type, which flat JSON cannot record");
+            }
+            types.put(name, stored.contentType().orElseThrow());
+          }
           text.ifPresent(value -> texts.put(name, value));
           values.put(name, text.isPresent() ? text.get() : stored.value().toByteArray());
         });
-    return syntax == Syntax.PROPERTIES ? Writers.properties(texts) : Writers.tree(values, syntax);
+    return (syntax == Syntax.JSON ? "" : TypeComments.write(types))
+        + (syntax == Syntax.PROPERTIES ? Writers.properties(texts) : Writers.tree(values, syntax));
   }
 
   static IllegalArgumentException unreadable(Octets key, String problem) {

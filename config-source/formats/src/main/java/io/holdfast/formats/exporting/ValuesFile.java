@@ -14,8 +14,11 @@ import java.util.regex.Pattern;
  * An application's resolved values as a file for other programs.
  *
  * @param notes notes on what is omitted or unresolved, which never quote a value
+ * @param secrets the properties that are omitted because they are masked
+ * @param unfit those of the notes that are about a value which the format cannot hold
  */
-public record ValuesFile(String text, List<String> notes) {
+public record ValuesFile(
+    String text, List<String> notes, List<String> secrets, List<String> unfit) {
   /** The output formats. The constants are in lower case, as users type them. */
   public enum Format {
     env,
@@ -58,13 +61,17 @@ public record ValuesFile(String text, List<String> notes) {
                 name + " still contains ${...}: it is literal, circular or not set in the store");
           }
         });
+    List<String> unfit = new ArrayList<>();
     String text =
         switch (format) {
-          case env -> env(shown, envPrefix, notes);
+          case env -> env(shown, envPrefix, unfit);
           case properties -> Writers.properties(shown);
           case json -> Writers.tree(shown, Syntax.JSON);
         };
-    return new ValuesFile(text, notes);
+    notes.addAll(unfit);
+    List<String> secrets =
+        active.keySet().stream().filter(name -> !shown.containsKey(name)).toList();
+    return new ValuesFile(text, notes, secrets, unfit);
   }
 
   private static String env(Map<String, String> values, String prefix, List<String> notes) {

@@ -26,6 +26,9 @@ public final class Writers {
 
   private static final Pattern INTEGER = Pattern.compile("0|-?[1-9]\\d{0,14}");
 
+  /** Matches short decimals. It excludes 1.0 and 1.10, which a client would print differently. */
+  private static final Pattern DECIMAL = Pattern.compile("-?(?:0|[1-9]\\d{0,6})\\.\\d{0,7}[1-9]");
+
   /** The memory of one level of a nested name: its node, its mapping and the writer's objects. */
   private static final long LEVEL_BYTES = 900;
 
@@ -57,6 +60,13 @@ public final class Writers {
       return Boolean.valueOf(text);
     }
     return INTEGER.matcher(text).matches() ? Long.valueOf(text) : text;
+  }
+
+  /** Like {@link #typed}, but also returns a {@code Double} if that keeps the text. */
+  public static Object typedWithDecimals(String text) {
+    return DECIMAL.matcher(text).matches() && Double.valueOf(text).toString().equals(text)
+        ? Double.valueOf(text)
+        : typed(text);
   }
 
   /**

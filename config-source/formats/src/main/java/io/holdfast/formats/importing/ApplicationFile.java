@@ -16,6 +16,7 @@ import io.holdfast.formats.text.Position;
 import io.holdfast.formats.text.Remedy;
 import io.holdfast.formats.text.UnusableFileException;
 import io.holdfast.formats.text.Warnings;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A parsed configuration file of an application, such as {@code application-prod.yaml}. {@link
@@ -39,8 +41,19 @@ public final class ApplicationFile {
    *     application-prod.yaml}; empty if it applies to all profiles
    * @param rank the precedence among the files of one profile; the higher one wins
    * @param spring whether only Spring Boot uses files of this name
+   * @param byFolder whether the profile comes from the file's folder and not from its name, as in
+   *     {@code prod/orders.yml}. Spring ranks such a file among those without a profile
    */
-  public record Source(String path, String profile, int rank, boolean spring) {}
+  public record Source(String path, String profile, int rank, boolean spring, boolean byFolder) {
+    public Source(String path, String profile, int rank, boolean spring) {
+      this(path, profile, rank, spring, false);
+    }
+
+    /** Returns the profile in the file's name; empty if it has none. */
+    public String namedProfile() {
+      return byFolder ? "" : profile;
+    }
+  }
 
   /**
    * Words the fix that an error message suggests as a command-line option, such as {@code
@@ -66,6 +79,10 @@ public final class ApplicationFile {
   private final Warnings warnings = new Warnings();
   private final boolean document;
   private final Map<String, Map<String, Octets>> keys = new TreeMap<>();
+  private final List<ApplicationFile> imported = new ArrayList<>();
+
+  /** The names of the properties with quoted values, with a prefix for a section's profile. */
+  private final Set<String> quoted = new HashSet<>();
 
   /**
    * Parses the whole file.
@@ -78,7 +95,7 @@ public final class ApplicationFile {
   public ApplicationFile(Source source, byte[] content, Optional<Dialect> given) {
     this(
         source,
-        FileText.detect(content, Syntax.ofName(source.path()).orElseThrow() == Syntax.PROPERTIES),
+        FileText.read(content, Syntax.ofName(source.path()).orElseThrow() == Syntax.PROPERTIES),
         text -> given.or(() -> DialectSigns.of(List.of(text))));
   }
 
@@ -91,16 +108,77 @@ public final class ApplicationFile {
     known = dialectOfText.apply(text);
     sections =
         syntax == Syntax.PROPERTIES ? dialect().sections(syntax, text, warnings) : treeSections();
-    SpringChecks.check(syntax, file, sections, known, warnings);
+    SpringChecks.check(
+        syntax, file, sections.stream().map(FileImport::removeFrom).toList(), known, warnings);
     document = needsDocument(sections, dialect());
     if (document) {
       // The result is unused. The call throws if the file has too many profiles, and is made this
       // early so that the error can name the file.
       unitsByProfile(sections, dialect());
-      sections.forEach(section -> section.checkPlatform(warnings));
+      sections.forEach(Section::requireNoPlatform);
     } else {
       place();
     }
+  }
+
+  private ApplicationFile(ApplicationFile importer, List<List<ApplicationFile>> imports) {
+    source = importer.source;
+    file = importer.file;
+    syntax = importer.syntax;
+    text = importer.text;
+    known = importer.known;
+    warnings.addNew(importer.warnings);
+    sections = new ArrayList<>();
+    for (int index = 0; index < imports.size(); index++) {
+      Section own = importer.sections.get(index);
+      sections.add(importer.marked(FileImport.removeFrom(own)));
+      for (ApplicationFile other : imports.get(index)) {
+        imported.addAll(other.withImported());
+        other.sections.forEach(
+            section -> sections.add(under(own.condition(), other.marked(section))));
+      }
+    }
+    document = needsDocument(sections, dialect());
+    if (!document) {
+      place();
+    } else if (!imported.isEmpty()) {
+      throw new IllegalArgumentException(
+          "files with profile expressions such as !test cannot be merged; replace the import with"
+              + " the content of the imported file");
+    }
+  }
+
+  /**
+   * Returns this file with the properties of the files that it imports. As in Spring Boot, they win
+   * over the section that imports them, and lose to later sections.
+   *
+   * @param imports for each section, the files that it imports, lowest precedence first
+   * @throws IllegalArgumentException if the result cannot be stored as keys
+   */
+  public ApplicationFile importing(List<List<ApplicationFile>> imports) {
+    return new ApplicationFile(this, imports);
+  }
+
+  /** Restricts an imported section to the profiles of the section that imports it. */
+  private static Section under(Optional<Entry> condition, Section section) {
+    if (condition.isEmpty()
+        || section.condition().map(Entry::value).equals(condition.map(Entry::value))) {
+      return section;
+    }
+    if (section.condition().isPresent()) {
+      throw new InvalidFileException(
+          condition.get().position(),
+          "this section imports a file that has sections of other profiles; move those to the"
+              + " files of their profiles");
+    }
+    Map<String, Entry> entries = new LinkedHashMap<>(section.entries());
+    entries.put(Section.ON_PROFILE, condition.get().named(Section.ON_PROFILE));
+    return new Section(entries);
+  }
+
+  /** Returns this file, and the files that it imports, directly or not. */
+  public List<ApplicationFile> withImported() {
+    return Stream.concat(Stream.of(this), imported.stream()).toList();
   }
 
   /**
@@ -198,6 +276,7 @@ public final class ApplicationFile {
 
   private void place() {
     Map<String, Entry> properties = ApplicationProperties.merge(sections, dialect(), warnings);
+    properties.values().stream().filter(Entry::quoted).forEach(one -> quoted.add(one.name()));
     Map<String, Octets> paths =
         syntax == Syntax.PROPERTIES
             ? ApplicationProperties.flatKeys(properties)
@@ -207,7 +286,7 @@ public final class ApplicationFile {
       return;
     }
     FileKeys file = FileKeys.of("", Kind.PROPERTIES, paths);
-    new Placement(file, STEM + "/", new ImportOptions(""), warnings)
+    new Placement(file, STEM + "/", new ImportOptions(""), dialect(), warnings)
         .folders()
         .forEach(
             (folder, some) -> {
@@ -254,6 +333,69 @@ public final class ApplicationFile {
     return SpringChecks.ciphers(sections).map(Entry::position).findFirst();
   }
 
+  /**
+   * Returns the position of an entry whose meaning depends on the dialect, if that is unknown. Such
+   * an entry is in a map whose order matters to Spring, or is one that Spring reads differently in
+   * a file that is named as for Config Server.
+   */
+  public Optional<Position> needForDialect() {
+    if (known.isPresent()) {
+      return Optional.empty();
+    }
+    for (Section section : document ? List.<Section>of() : sections) {
+      if (!LocalProperties.orderedMaps(section).isEmpty()) {
+        return section.entries().values().stream().map(Entry::position).findFirst();
+      }
+    }
+    return source.spring()
+        ? SpringChecks.firstDifference(syntax, text, sections, true)
+        : Optional.empty();
+  }
+
+  private boolean hasOnlyText() {
+    return dialect() == Dialect.SPRING
+        && source.spring()
+        && syntax == Syntax.PROPERTIES
+        && imported.isEmpty();
+  }
+
+  /** Marks the values of a properties file as strings, before they are merged with YAML. */
+  private Section marked(Section section) {
+    if (!hasOnlyText()) {
+      return section;
+    }
+    Map<String, Entry> entries = new LinkedHashMap<>(section.entries());
+    entries.replaceAll((name, entry) -> new Entry(name, entry.value(), entry.position(), true));
+    return new Section(entries);
+  }
+
+  /** Returns whether Config Server serves a value as a string, even if it looks like a number. */
+  boolean isText(String profile, String name) {
+    if (hasOnlyText()) {
+      return true;
+    }
+    return (dialect() == Dialect.SPRING || source.spring())
+        && quoted.contains(
+            profile.equals(source.profile()) ? name : ProfileNames.under(profile, name));
+  }
+
+  /**
+   * Returns the entries that the file has for one layer, in the order in which Spring lists them.
+   */
+  List<Entry> entriesOf(String profile) {
+    List<Entry> entries = new ArrayList<>();
+    for (Section section : sections) {
+      if (section
+          .condition()
+          .map(dialect()::layersOf)
+          .orElse(List.of(source.profile()))
+          .contains(profile)) {
+        entries.addAll(0, section.entries().values());
+      }
+    }
+    return entries;
+  }
+
   public Syntax syntax() {
     return syntax;
   }
@@ -296,7 +438,11 @@ public final class ApplicationFile {
     Remedy.Wording ofImport =
         remedy -> Remedy.FLAGS.of(remedy).map(flag -> "holdfast import " + flag);
     return LocalProperties.notes(
-            sections, source.profile().equals(LocalProperties.TEST), known, !document)
+            sections,
+            source.profile().equals(LocalProperties.TEST),
+            known,
+            false,
+            name -> !document && LocalProperties.isSettingAsWritten(name))
         .stream()
         .map(note -> source.path() + ": " + note.worded(ofImport))
         .toList();

@@ -7,12 +7,15 @@ import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.SpringSources;
+import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.ProfileExpression;
+import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Octets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Merges the configuration files of one application into one key for each property. The keys are
@@ -39,15 +43,17 @@ public final class ApplicationFiles {
    * The value of one property for one profile, and the file that it comes from.
    *
    * @param path the key without the profile's key prefix, as the file spells it
+   * @param text whether the value is a string, even if it looks like a number or a boolean
    */
-  public record Setting(String path, Octets value, ApplicationFile.Source file) {
+  public record Setting(String path, Octets value, ApplicationFile.Source file, boolean text) {
     Setting withValueOf(Setting other) {
-      return new Setting(path, other.value, other.file);
+      return new Setting(path, other.value, other.file, other.text);
     }
   }
 
   private final SortedMap<String, NavigableMap<String, Setting>> layers = new TreeMap<>();
   private final SortedMap<String, ApplicationFile> documents = new TreeMap<>();
+  private final List<ApplicationFile> weakestFirst;
   private final Dialect dialect;
   private final List<String> notes = new ArrayList<>();
   private final Set<List<String>> reportedPairs = new HashSet<>();
@@ -56,25 +62,28 @@ public final class ApplicationFiles {
    * Merges an application's configuration files, which must all have been parsed by the rules of
    * the same framework; see {@link ApplicationFile#inOneDialect}.
    *
-   * @param inherited the properties from files that all applications share, by profile. They
-   *     override the application's files without a profile, such as {@code application.yaml}, but
-   *     not its profile files, such as {@code application-prod.yaml}
+   * @param shared files that all applications share and that can win over these, each with a test
+   *     for the names of the properties to take from it
    * @throws IllegalArgumentException if the merged result cannot be represented as keys
    */
   public ApplicationFiles(
-      List<ApplicationFile> files, Map<String, Map<String, Setting>> inherited) {
+      List<ApplicationFile> files, Map<ApplicationFile, Predicate<String>> shared) {
     dialect = files.isEmpty() ? Dialect.SMALLRYE : files.get(0).dialect();
     boolean spring = files.stream().anyMatch(ApplicationFile::isSpring);
     List<String> extensions = spring ? SPRING_ORDER : QUARKUS_ORDER;
-    List<ApplicationFile> weakestFirst = new ArrayList<>(files);
+    weakestFirst = new ArrayList<>(shared.keySet());
+    weakestFirst.addAll(files);
     weakestFirst.sort(
-        Comparator.comparing((ApplicationFile file) -> file.source().profile())
+        Comparator.comparing((ApplicationFile file) -> file.source().namedProfile())
             .thenComparingInt(file -> file.source().rank())
             .thenComparingInt(file -> extensions.indexOf(extension(file.source().path()))));
-    weakestFirst.stream().filter(file -> file.source().profile().isEmpty()).forEach(this::addFile);
-    inherited.forEach(
-        (profile, some) -> add(profile, some, some.values().iterator().next().file()));
-    weakestFirst.stream().filter(file -> !file.source().profile().isEmpty()).forEach(this::addFile);
+    for (ApplicationFile file : weakestFirst) {
+      if (shared.containsKey(file)) {
+        addKeys(file, shared.get(file));
+      } else {
+        addFile(file);
+      }
+    }
     if (spring) {
       noteSectionsOverFiles();
     }
@@ -138,11 +147,23 @@ public final class ApplicationFiles {
   }
 
   private void addFile(ApplicationFile file) {
-    file.warnings().forEach(text -> notes.add(file.source().path() + ": " + text));
+    for (ApplicationFile part : file.withImported()) {
+      part.warnings().forEach(text -> notes.add(part.source().path() + ": " + text));
+    }
     if (file.isDocument()) {
       addDocument(file);
     } else {
-      file.keys().forEach((profile, keys) -> add(profile, settings(keys, file), file.source()));
+      file.keys().forEach((profile, keys) -> add(profile, settings(file, profile), file.source()));
+    }
+  }
+
+  private void addKeys(ApplicationFile file, Predicate<String> names) {
+    for (String profile : file.keys().keySet()) {
+      Map<String, Setting> some = settings(file, profile);
+      some.keySet().removeIf(names.negate());
+      if (!some.isEmpty()) {
+        add(profile, some, file.source());
+      }
     }
   }
 
@@ -150,17 +171,24 @@ public final class ApplicationFiles {
     return path.substring(path.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
   }
 
-  private static Map<String, Setting> settings(Map<String, Octets> keys, ApplicationFile file) {
+  private static Map<String, Setting> settings(ApplicationFile file, String profile) {
     Map<String, Setting> settings = new HashMap<>();
-    keys.forEach(
-        (path, value) -> {
-          // Two keys of one file can give the same MicroProfile property, such as a/mp-rest/url and
-          // a.mp-rest.url. Keep the one with slashes, because in the store it defines both names.
-          settings.merge(
-              PropertyName.of(path).orElseThrow(),
-              new Setting(path, value, file.source()),
-              (one, other) -> SpecifiedNames.isOne(one.path()) ? one : other);
-        });
+    file.keys()
+        .get(profile)
+        .forEach(
+            (path, value) -> {
+              String name = PropertyName.of(path).orElseThrow();
+              // Two keys of one file can give the same MicroProfile property, such as a/mp-rest/url
+              // and
+              // a.mp-rest.url. Keep the one with slashes, because in the store it defines both
+              // names.
+              settings.merge(
+                  name,
+                  new Setting(path, value, file.source(), file.isText(profile, name)),
+                  (one, other) -> SpecifiedNames.isOne(one.path()) ? one : other);
+            });
+    // These have no effect in the store, and may hold the application's password.
+    settings.keySet().removeIf(LocalProperties::isSettingAsWritten);
     return settings;
   }
 
@@ -271,6 +299,36 @@ public final class ApplicationFiles {
    */
   public SortedMap<String, ApplicationFile> documents() {
     return documents;
+  }
+
+  /**
+   * Returns the maps of a layer whose order matters to Spring, such as one with the keys {@code
+   * /login} and {@code /**}. Each has the names of its properties, in the order of the files.
+   */
+  public Map<String, List<String>> orderedMaps(String profile) {
+    if (dialect != Dialect.SPRING) {
+      return Map.of();
+    }
+    Map<String, Entry> entries = new LinkedHashMap<>();
+    for (int index = weakestFirst.size() - 1; index >= 0; index--) {
+      weakestFirst.get(index).entriesOf(profile).stream()
+          .filter(entry -> layers.get(profile).containsKey(entry.name()))
+          .forEach(entry -> entries.putIfAbsent(entry.name(), entry));
+    }
+    List<String> maps = orderedMaps(new Section(entries));
+    Map<String, List<String>> names = new TreeMap<>();
+    for (String name : maps.isEmpty() ? Set.<String>of() : entries.keySet()) {
+      SpringNames.ancestors(name).stream()
+          .filter(maps::contains)
+          .findFirst()
+          .ifPresent(map -> names.computeIfAbsent(map, first -> new ArrayList<>()).add(name));
+    }
+    return names;
+  }
+
+  /** Returns the names of a section's maps whose order matters to Spring. */
+  public static List<String> orderedMaps(Section section) {
+    return LocalProperties.orderedMaps(section);
   }
 
   /** The warnings of all files; none quotes a value. */

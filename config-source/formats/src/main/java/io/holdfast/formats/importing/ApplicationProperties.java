@@ -73,7 +73,7 @@ final class ApplicationProperties {
     }
     ApplicationProperties all = new ApplicationProperties(dialect);
     for (Section section : sections) {
-      section.checkPlatform(warnings);
+      section.requireNoPlatform();
       Optional<Entry> condition = section.condition();
       if (condition.isPresent()) {
         all.addConditional(section, condition.get());

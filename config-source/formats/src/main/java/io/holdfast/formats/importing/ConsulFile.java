@@ -1,7 +1,7 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
-import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.text.InvalidFileException;

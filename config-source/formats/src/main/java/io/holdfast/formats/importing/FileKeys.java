@@ -62,6 +62,34 @@ public record FileKeys(Message description, Kind kind, SortedMap<Octets, StoredV
     return new FileKeys(new Message(description, otherReadings), kind, keys);
   }
 
+  /** Returns whether this is an application's configuration file, and not an export of keys. */
+  boolean isConfiguration() {
+    return kind == Kind.FLAT || kind == Kind.PROPERTIES || kind == Kind.CONDITIONAL;
+  }
+
+  /** Returns a copy without the keys of the properties that the store cannot change. */
+  FileKeys changeable() {
+    SortedMap<Octets, StoredValue> kept = new TreeMap<>(keys);
+    kept.keySet()
+        .removeIf(
+            key ->
+                key.text()
+                    .flatMap(PropertyName::of)
+                    .filter(LocalProperties::cannotChange)
+                    .isPresent());
+    return new FileKeys(description, kind, kept);
+  }
+
+  /** Returns a copy in which these keys have these content types. */
+  FileKeys withTypes(Map<String, String> types) {
+    SortedMap<Octets, StoredValue> typed = new TreeMap<>(keys);
+    types.forEach(
+        (name, type) ->
+            typed.computeIfPresent(
+                Octets.utf8(name), (key, held) -> StoredValue.of(held.value(), Optional.of(type))));
+    return new FileKeys(description, kind, typed);
+  }
+
   boolean isOrdered() {
     return keys.values().stream().anyMatch(value -> value.modRevision() > 0);
   }

@@ -2,6 +2,7 @@ package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.Literals;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredKey;
@@ -128,11 +129,28 @@ final class FolderKeys {
    */
   private StoredValue typed(Octets key, StoredValue value) {
     Optional<StoredValue> before = Optional.ofNullable(present.get(key));
+    if (file.isConfiguration() && before.filter(held -> isEscaped(held, value)).isPresent()) {
+      return before.get();
+    }
     StoredValue after =
-        file.kind() == Kind.TYPED_KEYS || file.kind() == Kind.CONDITIONAL || value.isLiteral()
+        file.kind() == Kind.TYPED_KEYS
+                || file.kind() == Kind.CONDITIONAL
+                || value.contentType().isPresent()
             ? value
             : StoredValue.of(value.value(), contentType(key.toString(), value.value(), before));
     return ordered ? after : before.filter(after::sameAs).orElse(after.at(NEWEST));
+  }
+
+  /** Returns whether a file has a stored literal value in the form that an export gives it. */
+  private boolean isEscaped(StoredValue stored, StoredValue inFile) {
+    return stored.isLiteral()
+        && !inFile.isVerbatim()
+        && stored
+            .value()
+            .text()
+            .map(text -> Literals.escape(text, dialect))
+            .filter(escaped -> escaped.equals(inFile.value().toString()))
+            .isPresent();
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.text.Remedy;
 import java.nio.charset.Charset;
@@ -61,6 +61,7 @@ public final class ImportOptions {
   private boolean asWritten;
   private boolean storedSpellings;
   private boolean literal;
+  private boolean allProperties;
   private boolean document;
   private boolean inlineProfiles;
   private boolean replace;
@@ -222,6 +223,16 @@ public final class ImportOptions {
   public ImportOptions withLiteral(boolean value) {
     literal = value;
     return this;
+  }
+
+  /** Sets whether to keep the properties that the store cannot change, instead of omitting them. */
+  public ImportOptions withAllProperties(boolean value) {
+    allProperties = value;
+    return this;
+  }
+
+  boolean allProperties() {
+    return allProperties;
   }
 
   boolean literal() {

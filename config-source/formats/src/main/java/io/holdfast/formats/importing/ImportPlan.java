@@ -3,7 +3,6 @@ package io.holdfast.formats.importing;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.KnownDialect;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
@@ -12,7 +11,9 @@ import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Overlaps;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Remedy;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,10 +45,12 @@ public final class ImportPlan {
   private final byte[] content;
   private Warnings warnings;
   private FileKeys file;
+  private List<Section> sections;
   private Dialect dialect;
   private boolean dialectKnown;
   private final Set<Octets> listRemainders = new HashSet<>();
   private Map<String, SortedMap<Octets, StoredValue>> wanted;
+  private Optional<String> targetProfile;
   private boolean inPlace;
 
   /**
@@ -76,8 +80,18 @@ public final class ImportPlan {
     file = reader.read(content);
     dialect = reader.dialect();
     dialectKnown = reader.isDialectKnown();
-    wanted = new Placement(file, folder, options, warnings).folders();
-    noteLocalProperties(reader);
+    sections =
+        reader.sections().isEmpty() && file.hasWholeLists()
+            ? List.of(file.asSection())
+            : reader.sections();
+    boolean leavesOut = file.isConfiguration() && file.hasWholeLists() && !options.allProperties();
+    if (leavesOut) {
+      file = file.changeable();
+    }
+    Placement placement = new Placement(file, folder, options, dialect, warnings);
+    wanted = placement.folders();
+    targetProfile = placement.targetProfile();
+    noteLocalProperties(reader, leavesOut);
     superseded.clear();
     if (file.kind() == Kind.CONDITIONAL) {
       String own = folders().get(0);
@@ -101,7 +115,7 @@ public final class ImportPlan {
     }
   }
 
-  private void noteLocalProperties(KeyFileReader reader) {
+  private void noteLocalProperties(KeyFileReader reader, boolean leftOut) {
     if (options.hasNames(ImportOptions.Names.KEYS)) {
       return;
     }
@@ -111,13 +125,13 @@ public final class ImportPlan {
             || (options.document()
                 && StoredDocument.profileOf(options.fileName())
                     .equals(Optional.of(LocalProperties.TEST)));
-    List<Section> sections =
-        reader.sections().isEmpty() && file.hasWholeLists()
-            ? List.of(file.asSection())
-            : reader.sections();
     List<Message> notes =
         LocalProperties.notes(
-            sections, test, Optional.of(dialect).filter(any -> dialectKnown), !whole);
+            sections,
+            test,
+            knownDialect(),
+            !whole,
+            name -> leftOut && LocalProperties.cannotChange(name));
     notes.forEach(note -> warnings.add(note.text(), note.remedies().toArray(Remedy[]::new)));
     if (!notes.isEmpty()
         || (dialectKnown && !reader.sections().isEmpty() && file.kind() != Kind.FLAT_EXPORT)) {
@@ -171,6 +185,51 @@ public final class ImportPlan {
     return dialect;
   }
 
+  /** Returns the dialect if an option, the store or the file's content has decided it. */
+  public Optional<Dialect> knownDialect() {
+    return Optional.of(dialect).filter(any -> dialectKnown);
+  }
+
+  /**
+   * Returns the message that Spring Boot reads the file differently, if the file goes to a layer
+   * and its dialect is not known.
+   */
+  public Optional<Message> ambiguity() {
+    return warnings.messages().stream()
+        .filter(any -> !dialectKnown && layers().prefixOf(folder).isPresent())
+        .filter(one -> one.remedies().stream().anyMatch(how -> how.option() == Option.DIALECT))
+        .findFirst();
+  }
+
+  /**
+   * Returns whether the files beside this one matter: it is an application's configuration file,
+   * and no option says which profile it belongs to.
+   */
+  public boolean dependsOnOtherFiles() {
+    return (file.isConfiguration() || options.document())
+        && options.profile().isEmpty()
+        && Syntax.ofName(options.fileName()).isPresent()
+        && !folder.isEmpty();
+  }
+
+  /** Returns the locations in the file's {@code spring.config.import}. */
+  public List<FileImport> imports() {
+    return sections.stream().flatMap(section -> FileImport.in(section).stream()).toList();
+  }
+
+  /** Returns the first property that both files set, under any profiles. */
+  public Optional<String> propertySharedWith(ImportPlan other) {
+    Set<String> units = other.names().map(dialect::unit).collect(Collectors.toSet());
+    return names().filter(name -> units.contains(dialect.unit(name))).findFirst();
+  }
+
+  private Stream<String> names() {
+    return sections.stream()
+        .flatMap(section -> section.entries().keySet().stream())
+        .filter(name -> !Section.isActivation(name) && !LocalProperties.cannotChange(name))
+        .map(ProfileNames::plain);
+  }
+
   public FileKeys file() {
     return file;
   }
@@ -194,14 +253,14 @@ public final class ImportPlan {
    * Stores the file's profile-specific properties as {@code %profile.name} keys under the import's
    * target prefix, instead of under each profile's own prefix, such as {@code config/shop,dev/}.
    *
-   * @return false if there are none, or if the whole file belongs to a profile
+   * @return false if there are none, or if the whole file or the target belongs to a profile
    */
   public boolean inlineProfiles(String reason) {
     if (superseded.keySet().retainAll(wanted.keySet())) {
       warnings.add("keys in the layers of its profiles stay and win over it, since " + reason);
       return true;
     }
-    if (wanted.size() == 1) {
+    if (wanted.size() == 1 || targetProfile.isPresent()) {
       return false;
     }
     wanted = Map.of(folder, file.keys());
@@ -222,7 +281,7 @@ public final class ImportPlan {
     if (encrypted.isEmpty()) {
       warnings.add(
           "if " + folder + " is encrypted at rest, its profiles need a rule of their own",
-          wanted.size() == 1
+          wanted.size() == 1 || targetProfile.isPresent()
               ? new Remedy[0]
               : new Remedy[] {Option.INLINE_PROFILES.to("keep sections in it")});
       return;
@@ -287,10 +346,13 @@ public final class ImportPlan {
    *     other keys of the {@link #layers} that contain these prefixes
    */
   public KeyUpdate update(SortedMap<Octets, StoredValue> stored) {
-    inPlace = wanted.size() > 1 && isStoredAsWritten(stored);
+    inPlace = (wanted.size() > 1 || targetProfile.isPresent()) && isStoredAsWritten(stored);
     Map<Octets, StoredValue> kept = new HashMap<>(stored);
     Map<Octets, StoredValue> source = new HashMap<>();
     Set<Octets> hiding = hidingKeys(stored);
+    targetProfile
+        .filter(any -> !inPlace)
+        .ifPresent(profile -> hiding.addAll(inlineKeys(stored, profile)));
     hiding.forEach(kept::remove);
     Layers layers = options.layers();
     boolean replace = options.replace();
@@ -372,6 +434,35 @@ public final class ImportPlan {
               .forEach(hiding::add);
         });
     return hiding;
+  }
+
+  /**
+   * Returns the keys such as {@code %prod.port} in the target, the layer of that profile, which
+   * would override a property of the file.
+   */
+  private List<Octets> inlineKeys(Map<Octets, StoredValue> stored, String profile) {
+    Octets prefix = Octets.utf8(folder);
+    Set<String> units =
+        wanted.get(folder).keySet().stream()
+            .flatMap(key -> key.text().flatMap(PropertyName::of).stream())
+            .map(dialect::unit)
+            .collect(Collectors.toSet());
+    Predicate<String> overrides =
+        name ->
+            ProfileNames.at(name, 0)
+                .filter(mark -> mark.profiles().contains(profile))
+                .filter(mark -> dialect.isIn(units, name.substring(mark.end())))
+                .isPresent();
+    return stored.keySet().stream()
+        .filter(key -> key.startsWith(prefix))
+        .filter(
+            key ->
+                key.dropFirst(prefix.length())
+                    .text()
+                    .flatMap(PropertyName::of)
+                    .filter(overrides)
+                    .isPresent())
+        .toList();
   }
 
   /**

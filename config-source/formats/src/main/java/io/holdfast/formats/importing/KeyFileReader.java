@@ -1,5 +1,6 @@
 package io.holdfast.formats.importing;
 
+import io.holdfast.formats.exporting.TypeComments;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.importing.ImportOptions.Format;
 import io.holdfast.formats.importing.ImportOptions.Names;
@@ -109,7 +110,7 @@ final class KeyFileReader {
       return found;
     }
     SpringChecks.check(syntax, text, sections, known, warnings);
-    sections.forEach(section -> section.checkPlatform(warnings));
+    sections.forEach(Section::requireNoPlatform);
     String name = options.fileName();
     // The file is stored whole under one key. Use the file's name as that key only if it contains
     // no profile. A key named application-dev.yaml would apply only under the profile dev, but the
@@ -139,7 +140,8 @@ final class KeyFileReader {
             .encoding()
             .map(charset -> Octets.utf8(FileText.decode(content, charset).text()))
             .orElseGet(() -> Octets.of(content));
-    String text = document.text(value).text();
+    String text = FileText.read(value.toByteArray(), document.syntax() == Syntax.PROPERTIES).text();
+    document.checkNew(text);
     known = known.or(() -> DialectSigns.of(List.of(text)));
     sections =
         document
@@ -161,7 +163,7 @@ final class KeyFileReader {
         options
             .encoding()
             .map(charset -> FileText.decode(content, charset))
-            .orElseGet(() -> FileText.detect(content, latin1));
+            .orElseGet(() -> FileText.read(content, latin1));
     FileKeys keys;
     if (latin1) {
       guess(() -> DialectSigns.of(List.of(text.text())));
@@ -180,7 +182,7 @@ final class KeyFileReader {
     return new FileKeys(
         new Message(keys.description().text() + encoding, keys.description().remedies()),
         keys.kind(),
-        keys.keys());
+        keys.withTypes(TypeComments.read(text.text())).keys());
   }
 
   private Optional<Format> formatByName() {
@@ -192,10 +194,7 @@ final class KeyFileReader {
                     .filter(env -> ENV_FILE.matcher(options.fileName()).matches()));
   }
 
-  /**
-   * Chooses the syntax. Text that starts like JSON is parsed as JSON first, with YAML as the
-   * fallback.
-   */
+  /** Chooses the syntax. Without a format, text that starts like JSON is JSON. */
   private static Syntax syntax(Optional<Format> format, String text) {
     if (format.equals(Optional.of(Format.YAML))) {
       return Syntax.YAML;

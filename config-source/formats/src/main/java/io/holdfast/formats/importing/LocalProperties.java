@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -41,9 +42,23 @@ public final class LocalProperties {
       Pattern.compile(
           "config_ordinal|quarkus\\.profile|(?:quarkus|smallrye|mp)\\.config\\."
               + "(?:profile(?:\\.parent)?|locations|property\\.expressions\\.enabled)");
+
+  /** Matches the libraries' settings, except the one that they also read from the store. */
+  private static final Pattern OF_LIBRARY =
+      Pattern.compile("(?i)holdfast[._]config[._](?!follow$).+");
+
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^${}:]++)");
 
+  /** The text after the name of a property for which {@link #isSetting} is true. */
+  public static final String READ_BEFORE_STORE =
+      " is read before the store, so a stored value has no effect; set it in the application or its environment";
+
+  /** The start of the note that names the properties which an import does not store. */
+  public static final String LEFT_OUT =
+      "left out, as the store cannot change them; keep them in the application's own file";
+
   private enum Reason {
+    OMITTED(LEFT_OUT),
     BUILD("Quarkus fixes these at build time, so they must stay in the application's own file"),
     PERHAPS_BUILD("Quarkus may fix these at build time; see the reference of their extensions"),
     EARLY("these are read before the store, so they must stay in the application's own file"),
@@ -61,9 +76,11 @@ public final class LocalProperties {
 
   private final Map<Reason, Set<String>> found = new EnumMap<>(Reason.class);
   private final Dialect dialect;
+  private final Predicate<String> leftOut;
 
-  private LocalProperties(Dialect dialect) {
+  private LocalProperties(Dialect dialect, Predicate<String> leftOut) {
     this.dialect = dialect;
+    this.leftOut = leftOut;
   }
 
   /**
@@ -83,10 +100,15 @@ public final class LocalProperties {
    * @param test whether the whole file belongs to the test profile
    * @param asKeys true if each property gets its own key; false if the file is stored whole under
    *     one key
+   * @param leftOut whether the caller leaves out a property, by its name as written
    */
   static List<Message> notes(
-      List<Section> sections, boolean test, Optional<Dialect> dialect, boolean asKeys) {
-    LocalProperties local = new LocalProperties(dialect.orElse(Dialect.SMALLRYE));
+      List<Section> sections,
+      boolean test,
+      Optional<Dialect> dialect,
+      boolean asKeys,
+      Predicate<String> leftOut) {
+    LocalProperties local = new LocalProperties(dialect.orElse(Dialect.SMALLRYE), leftOut);
     Set<String> names = new HashSet<>();
     sections.forEach(
         one -> one.entries().keySet().forEach(name -> names.add(ProfileNames.plain(name))));
@@ -101,7 +123,7 @@ public final class LocalProperties {
           .filter(entry -> !Section.isActivation(entry.name()))
           .forEach(entry -> local.examine(entry, ofTests, names));
       if (asKeys && !dialect.equals(Optional.of(Dialect.SMALLRYE))) {
-        local.examineOrder(section);
+        orderedMaps(section).forEach(map -> local.add(Reason.ORDER, map));
       }
     }
     return local.found.entrySet().stream().map(one -> note(one.getKey(), one.getValue())).toList();
@@ -109,12 +131,17 @@ public final class LocalProperties {
 
   private void examine(Entry entry, boolean ofTests, Set<String> inFile) {
     String written = ListNames.root(entry.name());
-    if (ofTests || ProfileNames.named(written).contains(TEST)) {
+    boolean omitted = leftOut.test(written);
+    if (omitted) {
+      add(Reason.OMITTED, written);
+    } else if (ofTests || ProfileNames.named(written).contains(TEST)) {
       add(Reason.TESTS, written);
     }
     Optional<Reason> reason = reasonFor(ProfileNames.plain(written));
     if (reason.isPresent()) {
-      add(reason.get(), written);
+      if (!omitted) {
+        add(reason.get(), written);
+      }
       // Properties that this value refers to with ${...} must stay in the local file too.
       REFERENCE
           .matcher(entry.value().toString())
@@ -134,10 +161,30 @@ public final class LocalProperties {
         || reasonFor(name).equals(Optional.of(Reason.EARLY));
   }
 
+  /**
+   * Returns whether a property tells the library or MicroProfile Config what to read, as {@code
+   * holdfast.config.url} and {@code quarkus.profile} do. Its stored value never has an effect.
+   * Spring's early properties are not included, because a Config Server client obeys some of them.
+   */
+  public static boolean isSetting(String name) {
+    String plain = SpringNames.unquoted(name);
+    return OF_LIBRARY.matcher(plain).matches() || EARLY_IN_MICROPROFILE.matcher(plain).matches();
+  }
+
+  /** As {@link #isSetting}, for a name that may have a profile or an index. */
+  static boolean isSettingAsWritten(String written) {
+    return isSetting(ProfileNames.plain(ListNames.root(written)));
+  }
+
+  /** Returns whether a stored value certainly has no effect. The name may have a profile. */
+  static boolean cannotChange(String written) {
+    String name = ProfileNames.plain(ListNames.root(written));
+    return isSetting(name) || reasonFor(name).equals(Optional.of(Reason.BUILD));
+  }
+
   private static Optional<Reason> reasonFor(String name) {
     String plain = SpringNames.unquoted(name);
-    if (plain.startsWith("holdfast.config.")
-        || EARLY_IN_MICROPROFILE.matcher(plain).matches()
+    if (isSetting(name)
         || (plain.startsWith("spring.")
             && EARLY_IN_SPRING.matcher(SpringNames.uniform(plain)).matches())) {
       return Optional.of(Reason.EARLY);
@@ -154,7 +201,7 @@ public final class LocalProperties {
    * heuristic looks for URL patterns, either as map keys ({@code rules[/**]}) or in the same field
    * of several entries ({@code routes.all.path=/**}).
    */
-  private void examineOrder(Section section) {
+  static List<String> orderedMaps(Section section) {
     Set<String> maps = new HashSet<>();
     Set<List<String>> members = new HashSet<>();
     for (Entry entry : section.entries().values()) {
@@ -170,15 +217,12 @@ public final class LocalProperties {
         }
       }
     }
-    if (!maps.isEmpty()) {
-      entriesOf(maps, section)
-          .forEach(
-              (map, keys) -> {
-                if (keys.size() > 1) {
-                  add(Reason.ORDER, map);
-                }
-              });
-    }
+    return maps.isEmpty()
+        ? List.of()
+        : entriesOf(maps, section).entrySet().stream()
+            .filter(map -> map.getValue().size() > 1)
+            .map(Map.Entry::getKey)
+            .toList();
   }
 
   /**

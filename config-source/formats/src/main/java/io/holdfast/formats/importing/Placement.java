@@ -1,12 +1,13 @@
 package io.holdfast.formats.importing;
 
 import io.holdfast.formats.importing.FileKeys.Kind;
-import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.parse.Limits;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
@@ -23,10 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Decides under which key prefix (folder) each key of an imported file is stored. For example, a
@@ -41,7 +44,13 @@ final class Placement {
   /** A profile-specific key. Its path excludes the profile prefix, such as {@code %dev,test.}. */
   private record Profiled(List<String> profiles, String path, StoredValue value) {}
 
+  /** A folder in a profile's layer: the application, the profile, and the rest. */
+  private static final Pattern IN_PROFILE =
+      Pattern.compile("([^,]*[^,/]),([^,/]+)/(.*)", Pattern.DOTALL);
+
   private final Map<String, SortedMap<Octets, StoredValue>> folders = new LinkedHashMap<>();
+  private final Dialect dialect;
+  private Optional<String> targetProfile = Optional.empty();
 
   /**
    * Assigns each key of the file to the key prefix {@code folder}, or to the prefix of one of its
@@ -49,7 +58,9 @@ final class Placement {
    *
    * @throws IllegalArgumentException if an option does not fit that prefix
    */
-  Placement(FileKeys file, String folder, ImportOptions options, Warnings warnings) {
+  Placement(
+      FileKeys file, String folder, ImportOptions options, Dialect dialect, Warnings warnings) {
+    this.dialect = dialect;
     Optional<ProfileLayers> layers = ProfileLayers.of(folder, options.layer());
     Optional<String> profile = fileProfile(file, options);
     SortedMap<Octets, StoredValue> own = new TreeMap<>(file.keys());
@@ -63,27 +74,40 @@ final class Placement {
           options.profile().isPresent() ? new Remedy[0] : new Remedy[] {NO_PROFILE});
       return;
     }
-    if (profile.isPresent() && !Layer.hasProfile(folder, profile.get())) {
-      if (options.profile().isPresent() || ProfileLayers.isAmbiguous(folder)) {
-        throw new UnusableFileException(
-            "cannot tell the layer of the profile "
-                + profile.get()
-                + " for the folder '"
-                + folder
-                + "'",
-            LAYER,
-            NO_PROFILE);
-      }
-      warnings.add("the profile in the file's name is ignored for the folder '" + folder + "'");
+    // The REST API parses a file without a folder to list its keys, which no profile affects.
+    boolean placed = !folder.isEmpty() || options.profile().isPresent();
+    if (placed && profile.isPresent() && !Layer.hasProfile(folder, profile.get())) {
+      throw new UnusableFileException(
+          "cannot tell the layer of the profile "
+              + profile.get()
+              + " for the folder '"
+              + folder
+              + "'",
+          Layer.hasProfile(folder) ? new Remedy[] {NO_PROFILE} : new Remedy[] {LAYER, NO_PROFILE});
     }
-    if (options.profile().isEmpty() && layers.isPresent()) {
-      warnOfProfileInName(options.fileName(), layers.get(), warnings);
+    if (options.profile().isEmpty()
+        && layers.isPresent()
+        && (file.isConfiguration() || options.document())) {
+      refuseProfileInName(options.fileName(), layers.get());
     }
     folders.put(folder, own);
     boolean hasSections =
         !options.inlineProfiles() && (file.kind() == Kind.FLAT || file.kind() == Kind.PROPERTIES);
+    Matcher inProfile = IN_PROFILE.matcher(folder);
     if (hasSections && layers.isPresent()) {
       addLayers(takeProfiled(own), layers.get());
+    } else if (hasSections && profile.isEmpty() && inProfile.matches()) {
+      // In a profile's own file, a section needs both profiles, so there it stays a %profile key.
+      List<Profiled> sections = takeProfiled(own);
+      if (!sections.isEmpty()) {
+        targetProfile = Optional.of(inProfile.group(2));
+        if (!own.isEmpty()) {
+          warnings.add(
+              "properties outside the sections go only to %s; to give them to all profiles, import into %s/%s"
+                  .formatted(folder, inProfile.group(1), inProfile.group(3)));
+        }
+        addLayers(sections, new ProfileLayers(inProfile.group(1), inProfile.group(3)));
+      }
     } else if (hasSections
         && ProfileLayers.isAmbiguous(folder)
         && !takeProfiled(new TreeMap<>(own)).isEmpty()) {
@@ -104,6 +128,11 @@ final class Placement {
     return folders;
   }
 
+  /** Returns the target folder's profile, if it has one and the file has sections. */
+  Optional<String> targetProfile() {
+    return targetProfile;
+  }
+
   private static Optional<String> fileProfile(FileKeys file, ImportOptions options) {
     if (options.profile().isPresent()) {
       return options.profile().filter(name -> !name.isEmpty());
@@ -115,20 +144,21 @@ final class Placement {
   }
 
   /**
-   * Warns if a file name such as {@code orders-prod.yml} suggests a profile. The suffix may mean
-   * something else, as in {@code orders-old.yml}, so the import does not choose a profile from it.
+   * Refuses a file whose name, such as {@code orders-prod.yml}, suggests a profile. The suffix may
+   * mean something else, as in {@code orders-old.yml}, so the import does not choose a profile from
+   * it.
    */
-  private static void warnOfProfileInName(
-      String fileName, ProfileLayers layers, Warnings warnings) {
+  private static void refuseProfileInName(String fileName, ProfileLayers layers) {
     String application = layers.application().substring(layers.application().lastIndexOf('/') + 1);
     Matcher name =
         Pattern.compile(
                 "(?:.*[/\\\\])?" + Pattern.quote(application) + "-([\\w-]+)\\.(?:ya?ml|properties)")
             .matcher(fileName);
     if (name.matches()) {
-      warnings.add(
-          "warning: the file applies to all profiles",
-          Option.PROFILE.as(name.group(1), "give it to one, as in Spring Cloud Config"));
+      throw new UnusableFileException(
+          "its name may contain a profile",
+          Option.PROFILE.as(name.group(1), "give it to that profile, as in Spring Cloud Config"),
+          Option.PROFILE.as(Remedy.NONE, "give it to all profiles"));
     }
   }
 
@@ -176,9 +206,20 @@ final class Placement {
         (profile, byCount) -> {
           NavigableMap<String, Profiled> merged = new TreeMap<>();
           byCount.descendingMap().values().forEach(some -> WholeLists.override(merged, some));
-          SortedMap<Octets, StoredValue> layer = new TreeMap<>();
+          // The target's own section overrides the properties outside the sections.
+          SortedMap<Octets, StoredValue> layer =
+              folders.computeIfAbsent(layers.folder(profile), first -> new TreeMap<>());
+          Set<String> units =
+              merged.keySet().stream().map(dialect::unit).collect(Collectors.toSet());
+          layer
+              .keySet()
+              .removeIf(
+                  key ->
+                      key.text()
+                          .flatMap(PropertyName::of)
+                          .filter(name -> dialect.isIn(units, name))
+                          .isPresent());
           merged.values().forEach(key -> layer.put(Octets.utf8(key.path()), key.value()));
-          folders.put(layers.folder(profile), layer);
         });
   }
 }

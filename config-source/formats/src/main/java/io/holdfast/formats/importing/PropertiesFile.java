@@ -1,5 +1,6 @@
 package io.holdfast.formats.importing;
 
+import io.holdfast.formats.exporting.TypeComments;
 import io.holdfast.formats.exporting.Writers;
 import io.holdfast.formats.importing.FileKeys.Kind;
 import io.holdfast.formats.importing.ImportOptions.Names;
@@ -91,6 +92,9 @@ final class PropertiesFile {
   private static boolean isAsExported(String text, Map<String, Entry> properties) {
     SortedMap<String, String> values = new TreeMap<>();
     properties.forEach((name, entry) -> values.put(name, entry.value().toString()));
-    return Writers.properties(values).lines().toList().equals(text.lines().toList());
+    return Writers.properties(values)
+        .lines()
+        .toList()
+        .equals(text.lines().dropWhile(TypeComments::isOne).toList());
   }
 }

@@ -2,10 +2,10 @@ package io.holdfast.formats.importing;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.SpelText;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
-import io.holdfast.formats.schema.SpelText;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
@@ -63,7 +63,7 @@ final class SpringChecks {
       checkExpressions(read, warnings);
     }
     if (dialect.isEmpty()) {
-      WorkMeter.part(() -> firstDifference(syntax, file.text(), read))
+      WorkMeter.part(() -> firstDifference(syntax, file.text(), read, false))
           .ifPresent(
               position ->
                   warnings.add(
@@ -118,8 +118,13 @@ final class SpringChecks {
     return sections.stream().flatMap(section -> section.entries().values().stream());
   }
 
-  private static Optional<Position> firstDifference(
-      Syntax syntax, String text, List<Section> read) {
+  /**
+   * Returns where Spring reads a file differently.
+   *
+   * @param types whether it matters that a number is quoted, as it does for Config Server's clients
+   */
+  static Optional<Position> firstDifference(
+      Syntax syntax, String text, List<Section> read, boolean types) {
     if (syntax == Syntax.JSON
         || (syntax == Syntax.PROPERTIES && !text.contains("[]") && !text.contains("---"))) {
       return Optional.empty();
@@ -127,7 +132,10 @@ final class SpringChecks {
     Set<Entry> same = entries(read).collect(Collectors.toSet());
     try {
       return entries(Dialect.SPRING.sections(syntax, text, new Warnings()))
-          .filter(entry -> !same.contains(entry))
+          .filter(
+              entry ->
+                  !same.contains(
+                      types ? entry : new Entry(entry.name(), entry.value(), entry.position())))
           .map(Entry::position)
           .findFirst();
     } catch (InvalidFileException invalidForSpring) {

@@ -23,7 +23,7 @@ public final class PropertyName {
    * @return empty for a key that ends with a slash: tools create such keys only to show a folder
    */
   public static Optional<String> of(String path) {
-    return isSimple(path, '/') ? Optional.of(path.replace('/', '.')) : read(path, false);
+    return isSimple(path, '/') ? Optional.of(path.replace('/', '.')) : read(path);
   }
 
   /**
@@ -42,17 +42,6 @@ public final class PropertyName {
       previous = character;
     }
     return previous != separator;
-  }
-
-  /**
-   * Returns the property name that earlier releases derived from a key that contains an escaped
-   * slash, {@code \/}. They kept the backslash in the name, whereas this release removes it.
-   * Returns empty if both give the same name.
-   */
-  static Optional<String> withEscapes(String path) {
-    return path.indexOf('\\') >= 0 && path.contains("\\/")
-        ? read(path, true).filter(name -> !of(path).equals(Optional.of(name)))
-        : Optional.empty();
   }
 
   /**
@@ -121,7 +110,7 @@ public final class PropertyName {
     return Math.min(end, name.length());
   }
 
-  private static Optional<String> read(String path, boolean keepEscapes) {
+  private static Optional<String> read(String path) {
     StringBuilder name = new StringBuilder(path.length());
     boolean quoted = false;
     boolean afterSlash = false;
@@ -138,7 +127,7 @@ public final class PropertyName {
       name.append(character);
       if (character == '\\' && index + 1 < path.length()) {
         index++;
-        if (path.charAt(index) == '/' && !quoted && !keepEscapes) {
+        if (path.charAt(index) == '/' && !quoted) {
           name.setLength(name.length() - 1);
         }
         name.append(path.charAt(index));

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -210,8 +211,17 @@ public final class Secrets {
             && containsAny(text, STEMS)
             && (document ? IN_TEXT : ENTRY).matcher(text).find())
         || text.startsWith("bearer ")
-        || (text.indexOf('@') >= 0 && USER_INFO.matcher(text).find())
+        || hasUserInfo(text)
         || (containsAny(text, TOKEN_STEMS) && TOKEN.matcher(text).find());
+  }
+
+  private static boolean hasUserInfo(String text) {
+    if (text.indexOf('@') < 0) {
+      return false;
+    }
+    // Without a URL, only the beginning can match, which saves searching a long document.
+    Matcher matcher = USER_INFO.matcher(text);
+    return text.contains("://") || text.contains("jdbc:") ? matcher.find() : matcher.lookingAt();
   }
 
   /**

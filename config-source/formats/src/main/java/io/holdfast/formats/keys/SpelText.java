@@ -1,4 +1,4 @@
-package io.holdfast.formats.schema;
+package io.holdfast.formats.keys;
 
 import java.util.ArrayDeque;
 import java.util.BitSet;

@@ -79,8 +79,11 @@ final class SpringSections {
         flatten(name + "[" + index + "]", element, element.position(), entries, limits, warnings);
       }
     } else if (!name.isEmpty()) {
-      Octets value = tree instanceof Tree.Scalar scalar ? scalar.value() : Octets.EMPTY;
-      entries.put(name, new Entry(name, value, position));
+      entries.put(
+          name,
+          tree instanceof Tree.Scalar scalar
+              ? new Entry(name, scalar.value(), position, scalar.quoted())
+              : new Entry(name, Octets.EMPTY, position));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.holdfast.formats.keys;
 
+import io.holdfast.formats.parse.JsonParser;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
@@ -90,9 +91,28 @@ public record StoredDocument(Syntax syntax, String prefix, Optional<String> prof
     for (Section section : parsed.orElse(List.of())) {
       WorkMeter.hold(Tree.NODE_BYTES);
       section.entries().values().forEach(entry -> WorkMeter.hold(entry.heapBytes()));
-      section.aliases().forEach(entry -> WorkMeter.hold(entry.heapBytes()));
     }
     return parsed;
+  }
+
+  /**
+   * Checks a text that is about to be written. {@link #parse} also accepts a JSON document that is
+   * valid only as YAML, because one may already be stored.
+   *
+   * @throws InvalidFileException if this is a JSON document, and the text is neither JSON nor a
+   *     single scalar
+   */
+  public void checkNew(String text) {
+    if (syntax != Syntax.JSON) {
+      return;
+    }
+    try {
+      WorkMeter.part(() -> JsonParser.parse(text, false, new Warnings()));
+    } catch (InvalidFileException notJson) {
+      if (parse(text, new Warnings()).isPresent()) {
+        throw notJson;
+      }
+    }
   }
 
   private Optional<List<Section>> sectionsOf(String text, Warnings warnings, Dialect dialect) {
@@ -100,14 +120,23 @@ public record StoredDocument(Syntax syntax, String prefix, Optional<String> prof
     if (syntax == Syntax.PROPERTIES) {
       sections = dialect.sections(syntax, text, warnings);
     } else {
-      List<Tree> trees = dialect.trees(syntax, text, warnings);
+      List<Tree> trees =
+          syntax == Syntax.JSON
+              ? JsonParser.parseStored(text, false, warnings)
+              : dialect.trees(syntax, text, warnings);
       if (trees.size() == 1 && trees.get(0) instanceof Tree.Scalar) {
         return Optional.empty();
       }
       sections = dialect.sections(trees, text.length(), warnings);
     }
     for (Section section : sections) {
-      section.checkPlatform(warnings);
+      section
+          .platformCondition()
+          .ifPresent(
+              at ->
+                  warnings.add(
+                      at,
+                      "on-cloud-platform is not evaluated; this section applies on every platform"));
       section.condition().ifPresent(ProfileExpression::alternatives);
     }
     return Optional.of(sections);

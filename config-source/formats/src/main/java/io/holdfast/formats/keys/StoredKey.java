@@ -6,6 +6,7 @@ import io.holdfast.formats.keys.StoredProperty.Visibility;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
+import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
@@ -14,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -138,6 +138,24 @@ public final class StoredKey {
   }
 
   /**
+   * Returns why a readable value is refused in a new write; see {@link StoredDocument#checkNew}.
+   */
+  public Optional<String> problemAsNew() {
+    try {
+      document
+          .filter(one -> one.syntax() == Syntax.JSON)
+          .ifPresent(one -> one.checkNew(one.text(stored.value()).text()));
+      return Optional.empty();
+    } catch (InvalidFileException invalid) {
+      return Optional.of(problemOf(invalid));
+    }
+  }
+
+  private String problemOf(InvalidFileException invalid) {
+    return "invalid " + document.get().syntax().label() + " document: " + invalid.getMessage();
+  }
+
+  /**
    * Returns the parsed sections (YAML documents) of the configuration file that this key holds.
    * Unlike {@link #sections}, it returns an empty list instead of throwing if the file is invalid.
    */
@@ -151,13 +169,11 @@ public final class StoredKey {
 
   /**
    * Returns the entries of the configuration file that this key holds, from all its YAML documents,
-   * each under its full property name. If earlier Holdfast releases derived a different property
-   * name for an entry, the entry is returned a second time under that name. An invalid file has no
-   * entries.
+   * each under its full property name. An invalid file has no entries.
    */
   public Stream<Entry> entries() {
     return validSections().stream()
-        .flatMap(one -> Stream.concat(one.entries().values().stream(), one.aliases().stream()))
+        .flatMap(one -> one.entries().values().stream())
         .flatMap(entry -> document.orElseThrow().name(entry.name()).map(entry::named).stream());
   }
 
@@ -225,12 +241,8 @@ public final class StoredKey {
       former.get().stream()
           .filter(claim -> claim.rank().inDocument() && !claim.name().equals(whole))
           .forEach(claims.all::add);
-      return Reading.rejectedDocument(
-          claims.all,
-          "invalid " + document.get().syntax().label() + " document: " + invalid.getMessage());
+      return Reading.rejectedDocument(claims.all, problemOf(invalid));
     }
-    PropertyName.withEscapes(path.get())
-        .ifPresent(alias -> claims.add(rank, alias, property.with(Visibility.UNLISTED)));
     return Reading.of(claims.all);
   }
 
@@ -267,17 +279,14 @@ public final class StoredKey {
       after--;
       if (section.condition().filter(one -> !ProfileExpression.matches(one, profiles)).isEmpty()) {
         Rank rank = new Rank(layer, true, fileProfile, StoredClaim.NO_PROFILE, after);
-        BiConsumer<Entry, Visibility> add =
-            (entry, visibility) -> {
-              StoredProperty property =
-                  new StoredProperty(entry.value().toString(), keyText, stored.modRevision());
-              document
-                  .filter(one -> !claims.spring || !Section.isActivation(entry.name()))
-                  .flatMap(one -> one.name(entry.name()))
-                  .ifPresent(name -> claims.add(rank, name, property.with(visibility)));
-            };
-        section.entries().values().forEach(entry -> add.accept(entry, Visibility.LISTED));
-        section.aliases().forEach(entry -> add.accept(entry, Visibility.UNLISTED));
+        for (Entry entry : section.entries().values()) {
+          StoredProperty property =
+              new StoredProperty(entry.value().toString(), keyText, stored.modRevision());
+          document
+              .filter(one -> !claims.spring || !Section.isActivation(entry.name()))
+              .flatMap(one -> one.name(entry.name()))
+              .ifPresent(name -> claims.add(rank, name, property));
+        }
       }
     }
   }

@@ -1,16 +1,12 @@
 package io.holdfast.formats.keys;
 
+import io.holdfast.formats.text.FileText;
+import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** Reads a value as text. */
 final class StoredText {
-  /** The byte order mark, as it appears after decoding in any encoding. */
-  private static final char MARK = '\ufeff';
-
   private static final Octets LITTLE_ENDIAN = Octets.of(new byte[] {(byte) 0xff, (byte) 0xfe});
   private static final Octets BIG_ENDIAN = Octets.of(new byte[] {(byte) 0xfe, (byte) 0xff});
 
@@ -25,9 +21,7 @@ final class StoredText {
   static Optional<String> value(Octets bytes) {
     Optional<String> utf8 = bytes.text();
     if (utf8.isPresent()) {
-      String text = utf8.get();
-      return Optional.of(
-          withoutLineEnd(text.isEmpty() || text.charAt(0) != MARK ? text : text.substring(1)));
+      return Optional.of(withoutLineEnd(FileText.withoutMark(utf8.get())));
     }
     return bytes.startsWith(LITTLE_ENDIAN) || bytes.startsWith(BIG_ENDIAN)
         ? utf16(bytes).map(StoredText::withoutLineEnd)
@@ -40,12 +34,8 @@ final class StoredText {
    */
   private static Optional<String> utf16(Octets bytes) {
     try {
-      return Optional.of(
-          StandardCharsets.UTF_16
-              .newDecoder()
-              .decode(ByteBuffer.wrap(bytes.toByteArray()))
-              .toString());
-    } catch (CharacterCodingException otherBytes) {
+      return Optional.of(FileText.detect(bytes.toByteArray(), false).text());
+    } catch (InvalidFileException otherBytes) {
       return Optional.empty();
     }
   }

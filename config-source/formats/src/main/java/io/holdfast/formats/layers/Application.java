@@ -156,7 +156,17 @@ public final class Application {
    * selects layers and stored files, and the other selects names such as {@code %prod.port}.
    */
   public EffectiveConfig resolve(StoredKey.Profiles active) {
-    return new EffectiveConfig(this, active);
+    return resolve(place.layers(active.documents()), active);
+  }
+
+  /**
+   * Returns the effective properties of some layers in any order, such as Spring Cloud Config
+   * Server's. The profiles select only stored files and names.
+   *
+   * @param layers folders of the application or of its shared layers, highest priority first
+   */
+  public EffectiveConfig resolve(List<String> layers, StoredKey.Profiles active) {
+    return new EffectiveConfig(this, layers, active);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.holdfast.formats.layers;
 
-import io.holdfast.formats.keys.ProfileLayers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -10,6 +10,7 @@ import io.holdfast.formats.keys.StoredProperty.Visibility;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -45,6 +46,7 @@ public final class EffectiveConfig {
   private final List<StoredClaim> claims = new ArrayList<>();
   private final Map<String, StoredClaim> winners = new LinkedHashMap<>();
   private final SortedMap<Octets, String> unreadable = new TreeMap<>();
+  private final List<StoredKey> documents = new ArrayList<>();
 
   private final Dialect dialect;
   private final Predicate<StoredClaim> markedSecrets;
@@ -57,10 +59,10 @@ public final class EffectiveConfig {
 
   private final Set<StoredClaim> bindable = new LinkedHashSet<>();
 
-  EffectiveConfig(Application stored, StoredKey.Profiles active) {
+  EffectiveConfig(Application stored, List<String> layers, StoredKey.Profiles active) {
     dialect = stored.dialect();
     markedSecrets = stored.context().markedSecrets();
-    layers = stored.place().layers(active.documents());
+    this.layers = layers;
     Map<String, Integer> ranks = new HashMap<>();
     for (int rank = 0; rank < layers.size(); rank++) {
       ranks.putIfAbsent(layers.get(rank), rank);
@@ -137,6 +139,11 @@ public final class EffectiveConfig {
     return SpringNames.isCanonical(name) ? anySpelling(name) : winner(name);
   }
 
+  /** Returns the readable documents, such as {@code application.yaml}. */
+  public List<StoredKey> documents() {
+    return Collections.unmodifiableList(documents);
+  }
+
   /** Returns whether all of the application's layers were read in full. */
   public boolean isWhole() {
     return knownLayers == layers.size();
@@ -146,6 +153,8 @@ public final class EffectiveConfig {
       StoredKey key, StoredKey.Reading reading, Map<String, List<StoredClaim>> byRoot) {
     if (reading.problem().isPresent()) {
       unreadable.put(key.key(), reading.problem().get());
+    } else if (key.document().isPresent()) {
+      documents.add(key);
     }
     for (StoredClaim claim : reading.claims()) {
       if (claim.property().visibility() != Visibility.EVENTS_ONLY) {

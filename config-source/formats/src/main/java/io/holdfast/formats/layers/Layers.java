@@ -1,5 +1,9 @@
 package io.holdfast.formats.layers;
 
+import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.ProfileNames;
+import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Overlaps.Overlap;
 import io.holdfast.formats.text.Octets;
@@ -59,6 +63,22 @@ public interface Layers {
   /** Returns a lookup that finds a key's layer in this object first, and then in {@code others}. */
   default Layers or(Layers others) {
     return key -> prefixOf(key).or(() -> others.prefixOf(key));
+  }
+
+  /**
+   * Returns an identifier that is equal for the keys of a layer that are spellings of one property,
+   * or elements of one list. For any other key, it is the key itself.
+   */
+  default String groupOf(String key) {
+    return prefixOf(key)
+        .flatMap(
+            layer -> PropertyName.of(key.substring(layer.length())).map(one -> groupOf(layer, one)))
+        .orElse(key);
+  }
+
+  /** Returns the {@linkplain #groupOf(String) group} of the keys that set a property in a layer. */
+  static String groupOf(String layer, String property) {
+    return layer + Dialect.SPRING.visible(ListNames.root(ProfileNames.plain(property)));
   }
 
   /** Groups keys by layer, named relative to it. Keys outside any layer are omitted. */

@@ -1,7 +1,5 @@
-package io.holdfast.formats.keys;
+package io.holdfast.formats.layers;
 
-import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Remedy.Option;
 import io.holdfast.formats.text.UnusableFileException;
 import java.util.Optional;

@@ -50,7 +50,7 @@ final class JsonComments {
     return block ? text.indexOf("*/", start + 2) + 2 : start;
   }
 
-  /** Not within an unquoted URL or path, which the fallback to YAML accepts. */
+  /** Not within an unquoted URL or path, which a stored document may have. */
   private static boolean mayStartComment(String text, int start) {
     return start == 0
         || Character.isWhitespace(text.charAt(start - 1))

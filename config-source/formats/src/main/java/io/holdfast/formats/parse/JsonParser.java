@@ -17,10 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/**
- * Parses JSON with Gson. Numbers stay as written. Comments are skipped, and text that is only valid
- * as YAML (unquoted names, a trailing comma) is read as YAML, each with a warning.
- */
+/** Parses JSON with Gson. Numbers stay as written. Comments are skipped, with a warning. */
 public final class JsonParser {
   private static final Pattern ESCAPE = Pattern.compile("\\\\.");
 
@@ -55,19 +52,28 @@ public final class JsonParser {
       parser.duplicates.forEach(position -> Duplicates.report(position, asWritten, warnings));
       return List.of(document);
     } catch (IOException invalid) {
-      Position position = parser.source.position();
-      List<Tree> documents;
+      throw new InvalidFileException(
+          parser.source.position(),
+          invalid instanceof EOFException
+              ? "invalid JSON: unexpected end of the text"
+              : "invalid JSON: unexpected character; check for a trailing comma, a missing comma or quote, and backslashes");
+    }
+  }
+
+  /**
+   * Like {@link #parse}, for a value that is already in the store. It may be valid only as YAML,
+   * with unquoted names or a trailing comma, and its readers must keep their properties.
+   */
+  public static List<Tree> parseStored(String text, boolean asWritten, Warnings warnings) {
+    try {
+      return parse(text, asWritten, warnings);
+    } catch (InvalidFileException notJson) {
       try {
-        documents = YamlParser.parse(asYaml(text), asWritten, warnings);
+        String yaml = asYaml(JsonComments.remove(text, new Warnings()));
+        return YamlParser.parse(yaml, asWritten, warnings);
       } catch (InvalidFileException notYamlEither) {
-        throw new InvalidFileException(
-            position,
-            invalid instanceof EOFException
-                ? "invalid JSON: unexpected end of the text"
-                : "invalid JSON: unexpected character; check commas, quotes and backslashes");
+        throw notJson;
       }
-      warnings.add(position, "invalid JSON at column " + position.column() + "; read as YAML");
-      return documents;
     }
   }
 

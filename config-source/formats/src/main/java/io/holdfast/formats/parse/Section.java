@@ -1,7 +1,8 @@
 package io.holdfast.formats.parse;
 
+import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.formats.text.Warnings;
+import io.holdfast.formats.text.Position;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,19 +13,14 @@ import java.util.stream.Collectors;
  * A YAML document, or the part of a properties file between two {@code #---} lines.
  *
  * @param entries its properties by name
- * @param aliases names under which earlier releases offered some of them: {@code cors.null}
  */
-public record Section(Map<String, Entry> entries, List<Entry> aliases) {
+public record Section(Map<String, Entry> entries) {
   public static final String ON_PROFILE = "spring.config.activate.on-profile";
 
   /** The second is the name that Spring Boot used before 2.4. */
   private static final List<String> CONDITIONS = List.of(ON_PROFILE, "spring.profiles");
 
   public static final String PLATFORM = "spring.config.activate.on-cloud-platform";
-
-  public Section(Map<String, Entry> entries) {
-    this(entries, List.of());
-  }
 
   /** The Spring profile expression that the section applies under. */
   public Optional<Entry> condition() {
@@ -68,15 +64,22 @@ public record Section(Map<String, Entry> entries, List<Entry> aliases) {
     return name.startsWith("spring") || name.startsWith("\"");
   }
 
-  /** Warns of a Spring condition that only the application can evaluate. */
-  public void checkPlatform(Warnings warnings) {
-    entries.forEach(
-        (name, entry) -> {
-          if (isOfSpring(name) && name.replace("\"", "").equals(PLATFORM)) {
-            warnings.add(
-                entry.position(),
-                "on-cloud-platform is not evaluated; this section applies on every platform");
-          }
-        });
+  /** Returns where this section has a Spring condition that only the application can evaluate. */
+  public Optional<Position> platformCondition() {
+    return entries.entrySet().stream()
+        .filter(one -> isOfSpring(one.getKey()) && one.getKey().replace("\"", "").equals(PLATFORM))
+        .map(one -> one.getValue().position())
+        .findFirst();
+  }
+
+  /** Refuses to import a section that the store would apply on every platform. */
+  public void requireNoPlatform() {
+    platformCondition()
+        .ifPresent(
+            position -> {
+              throw new InvalidFileException(
+                  position,
+                  "the store cannot evaluate on-cloud-platform; use on-profile, or keep this section in the application's own file");
+            });
   }
 }

@@ -15,8 +15,16 @@ public sealed interface Tree {
 
   Position position();
 
-  /** A string, number, boolean or binary value. */
-  record Scalar(Octets value, Position position) implements Tree {}
+  /**
+   * A string, number, boolean or binary value.
+   *
+   * @param quoted whether a YAML file marks it as a string, as in {@code "123456"}
+   */
+  record Scalar(Octets value, Position position, boolean quoted) implements Tree {
+    public Scalar(Octets value, Position position) {
+      this(value, position, false);
+    }
+  }
 
   /** {@code null}, {@code ~} or a missing value. */
   record Null(Position position) implements Tree {}

@@ -13,7 +13,6 @@ public final class TreeProperties {
   private final Limits limits;
   private final boolean spring;
   private final Map<String, Entry> entries = new LinkedHashMap<>();
-  private final List<Entry> aliases = new ArrayList<>();
 
   private TreeProperties(Limits limits, boolean spring) {
     this.limits = limits;
@@ -40,8 +39,8 @@ public final class TreeProperties {
     List<Section> sections = new ArrayList<>();
     for (Tree document : documents) {
       TreeProperties properties = new TreeProperties(limits, spring);
-      properties.add("", "", document, document.position());
-      sections.add(new Section(properties.entries, properties.aliases));
+      properties.add("", document, document.position());
+      sections.add(new Section(properties.entries));
     }
     return sections;
   }
@@ -53,39 +52,33 @@ public final class TreeProperties {
         .collect(Collectors.joining(","));
   }
 
-  private void add(String name, String alias, Tree tree, Position position) {
+  private void add(String name, Tree tree, Position position) {
     limits.count(name.length(), position);
     if (tree instanceof Tree.Mapping mapping) {
       for (Tree.Member member : mapping.members()) {
-        String segment = member.name().contains(".") ? '"' + member.name() + '"' : member.name();
-        String own = spring && !member.name().startsWith("[") ? member.name() : segment;
-        String child = child(name, own);
-        boolean same = !member.nullName() && own.equals(segment) && alias.equals(name);
-        add(
-            child,
-            same ? child : child(alias, member.nullName() ? "null" : segment),
-            member.value(),
-            member.position());
+        boolean quoted = member.name().contains(".") && (!spring || member.name().startsWith("["));
+        String segment = quoted ? '"' + member.name() + '"' : member.name();
+        add(child(name, segment), member.value(), member.position());
       }
     } else if (tree instanceof Tree.Sequence list) {
-      addList(name, alias, list.elements(), position);
+      addList(name, list.elements(), position);
     } else if (tree instanceof Tree.Scalar scalar) {
-      put(name, alias, scalar.value(), position);
+      put(new Entry(name, scalar.value(), position, scalar.quoted()));
     }
   }
 
-  private void addList(String name, String alias, List<Tree> elements, Position position) {
+  private void addList(String name, List<Tree> elements, Position position) {
     if (elements.stream().allMatch(one -> one instanceof Tree.Scalar || one instanceof Tree.Null)) {
       List<String> values =
           elements.stream()
               .filter(Tree.Scalar.class::isInstance)
               .map(element -> ((Tree.Scalar) element).value().toString())
               .toList();
-      put(name, alias, Octets.utf8(joined(values)), position);
+      put(new Entry(name, Octets.utf8(joined(values)), position));
     }
     for (int index = 0; index < elements.size(); index++) {
       Tree element = elements.get(index);
-      add(name + "[" + index + "]", alias + "[" + index + "]", element, element.position());
+      add(name + "[" + index + "]", element, element.position());
     }
   }
 
@@ -93,12 +86,9 @@ public final class TreeProperties {
     return parent.isEmpty() || segment.isEmpty() ? parent + segment : parent + "." + segment;
   }
 
-  private void put(String name, String alias, Octets value, Position position) {
-    if (!name.isEmpty()) {
-      entries.put(name, new Entry(name, value, position));
-    }
-    if (!alias.equals(name)) {
-      aliases.add(new Entry(alias, value, position));
+  private void put(Entry entry) {
+    if (!entry.name().isEmpty()) {
+      entries.put(entry.name(), entry);
     }
   }
 }

@@ -157,7 +157,9 @@ public final class YamlParser {
     }
     boolean isBoolean = tag.equals(Tag.BOOL) && !asWritten;
     return new Tree.Scalar(
-        Octets.utf8(isBoolean ? bool(node.getValue(), position) : node.getValue()), position);
+        Octets.utf8(isBoolean ? bool(node.getValue(), position) : node.getValue()),
+        position,
+        tag.equals(Tag.STR) && !node.isPlain());
   }
 
   private static boolean isNumber(ScalarNode node) {

@@ -18,13 +18,6 @@ public record Evidence(String property, State state, String detail) {
           + " holdfast.config.restart-properties";
 
   /**
-   * The advice shown for a property that some of the application's code updates live, while other
-   * code needs a restart.
-   */
-  public static final String RESTART_ROLLOUT =
-      "Change it in a draft, with holdfast rollout start --stages 1,100% --restart";
-
-  /**
    * The {@code detail} text for a stored value that the application has not read, and that equals
    * the value in its local configuration.
    */

@@ -2,6 +2,8 @@ package io.holdfast.formats.saved;
 
 import io.holdfast.formats.keys.EntryOrder;
 import io.holdfast.formats.keys.StoredProperty;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.rollout.SharedLayerList;
 import io.holdfast.formats.text.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,9 +31,6 @@ import java.util.Set;
  * and revision of the values, and each property with its visibility. The second holds the store's
  * keys, and has its own version. The third holds the order of the entries in stored files such as
  * {@code application.yaml}.
- *
- * <p>Earlier releases read only the first section, so an application that is rolled back to one of
- * them can still use its cache.
  *
  * @param layers the application's layers, highest precedence first, with {@code " > "} between them
  * @param clusterId 0 if it is unknown, as in the file of an earlier release
@@ -55,11 +55,15 @@ public record SavedFile(
   public static final String STORE_NAME = "holdfast-store-name";
 
   private static final byte[] MARK = "holdfast-config".getBytes(StandardCharsets.US_ASCII);
+
+  /** The length of the mark, the version and the byte that says whether the rest is encrypted. */
+  public static final int HEADER_BYTES = MARK.length + 2;
+
   private static final int VERSION = 3;
 
   /**
    * The version of the cache file format that cannot mark a value as literal (exempt from {@code
-   * ${...}} expansion). It is still written if no property is literal.
+   * ${...}} expansion).
    */
   private static final int VERSION_WITHOUT_LITERALS = 2;
 
@@ -101,9 +105,25 @@ public record SavedFile(
     }
   }
 
-  /** The prefix of each layer, highest precedence first. */
+  /** The prefix of each layer, highest precedence first, with those of the stored list. */
   public List<String> prefixes() {
-    return prefixes(layers);
+    List<String> configured = prefixes(layers);
+    return ApplicationKeys.ofLayers(configured)
+        .flatMap(this::withStoredList)
+        .map(
+            own ->
+                own.layers(
+                    configured.stream().flatMap(layer -> own.profileOf(layer).stream()).toList()))
+        .orElse(configured);
+  }
+
+  private Optional<ApplicationKeys> withStoredList(ApplicationKeys application) {
+    String listKey = SharedLayerList.keyOf(application);
+    return keys.stream()
+        .filter(key -> key.name().equals(listKey))
+        .findAny()
+        .flatMap(list -> list.value().text())
+        .flatMap(list -> SharedLayerList.applied(application, list));
   }
 
   private static List<String> prefixes(String layers) {
@@ -143,7 +163,7 @@ public record SavedFile(
     for (int left = in.readInt(); left > 0; left--) {
       String name = readText(in);
       StoredProperty property = new StoredProperty(readText(in), readText(in), in.readLong());
-      if (version == VERSION && in.readBoolean()) {
+      if (version > VERSION_WITHOUT_LITERALS && in.readBoolean()) {
         property = property.asLiteral(readText(in));
       }
       properties.put(
@@ -192,24 +212,20 @@ public record SavedFile(
    * seal}.
    */
   public byte[] toBytes(SavedValuesEnvelope seal) throws IOException {
-    int version =
-        properties.values().stream().anyMatch(StoredProperty::isLiteral)
-            ? VERSION
-            : VERSION_WITHOUT_LITERALS;
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     DataOutputStream out = new DataOutputStream(content);
-    writeProperties(out, version);
+    writeProperties(out);
     writeKeys(out);
     writeOrder(out);
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     all.write(MARK);
-    all.write(version);
+    all.write(VERSION);
     all.write(seal.encrypts() ? 1 : 0);
     all.write(seal.close(content.toByteArray()));
     return all.toByteArray();
   }
 
-  private void writeProperties(DataOutputStream out, int version) throws IOException {
+  private void writeProperties(DataOutputStream out) throws IOException {
     writeText(out, layers);
     out.writeLong(at.toEpochMilli());
     out.writeLong(revision);
@@ -219,11 +235,9 @@ public record SavedFile(
       writeText(out, entry.getValue().value());
       writeText(out, entry.getValue().key());
       out.writeLong(entry.getValue().modRevision());
-      if (version == VERSION) {
-        out.writeBoolean(entry.getValue().isLiteral());
-        if (entry.getValue().isLiteral()) {
-          writeText(out, entry.getValue().text());
-        }
+      out.writeBoolean(entry.getValue().isLiteral());
+      if (entry.getValue().isLiteral()) {
+        writeText(out, entry.getValue().text());
       }
       out.writeByte(VISIBILITIES.indexOf(entry.getValue().visibility()));
     }

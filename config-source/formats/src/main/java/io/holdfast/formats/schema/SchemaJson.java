@@ -1,18 +1,22 @@
 package io.holdfast.formats.schema;
 
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.stream.JsonWriter;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.parse.JsonParser;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Warnings;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -74,7 +78,43 @@ public final class SchemaJson {
       schema.runtime().sections().forEach(sections::addProperty);
       json.add(RUNTIME_FIELD, sections);
     }
-    return new GsonBuilder().disableHtmlEscaping().setPrettyPrinting().create().toJson(json) + "\n";
+    return text(json) + "\n";
+  }
+
+  /** Creating a {@code Gson} for this would load a hundred classes at each application's start. */
+  private static String text(JsonObject json) {
+    StringWriter text = new StringWriter();
+    try (JsonWriter writer = new JsonWriter(text)) {
+      writer.setIndent("  ");
+      writer.setSerializeNulls(false);
+      writeTo(writer, json);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    return text.toString();
+  }
+
+  private static void writeTo(JsonWriter writer, JsonElement json) throws IOException {
+    if (json instanceof JsonObject object) {
+      writer.beginObject();
+      for (Map.Entry<String, JsonElement> member : object.entrySet()) {
+        writeTo(writer.name(member.getKey()), member.getValue());
+      }
+      writer.endObject();
+    } else if (json instanceof JsonArray array) {
+      writer.beginArray();
+      for (JsonElement element : array) {
+        writeTo(writer, element);
+      }
+      writer.endArray();
+    } else if (json.isJsonNull()) {
+      writer.nullValue();
+    } else if (json.getAsJsonPrimitive().isString()) {
+      writer.value(json.getAsString());
+    } else {
+      // A number or a boolean.
+      writer.jsonValue(json.getAsString());
+    }
   }
 
   private static JsonElement tree(PropertySchema property, String prefix) {
@@ -118,7 +158,7 @@ public final class SchemaJson {
    * @throws InvalidFileException if the text is invalid, or has the format of a later release
    */
   public static Optional<ApplicationSchema> read(String text) {
-    List<Tree> trees = Syntax.JSON.trees(text, true, new Warnings());
+    List<Tree> trees = JsonParser.parseStored(text, true, new Warnings());
     if (trees.size() != 1
         || !(trees.get(0) instanceof Tree.Mapping json)
         || json.get(FORMAT_FIELD).isEmpty()) {

@@ -7,7 +7,7 @@ public record Position(int line, int column) {
   /** Returns the position of the character that follows this text. */
   public static Position after(String text) {
     int lineStart = Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1;
-    return new Position((int) SavedText.lineBehind(text), text.length() - lineStart + 1);
+    return new Position((int) (text + ".").lines().count(), text.length() - lineStart + 1);
   }
 
   @Override

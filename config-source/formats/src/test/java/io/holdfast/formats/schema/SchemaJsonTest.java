@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonParser;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema.Setting;
@@ -61,6 +63,15 @@ class SchemaJsonTest {
         SchemaJson.read(SchemaJson.write(known).replace("helidon", "later")).orElseThrow();
     assertEquals(ValueType.UNCHECKED, unknown.properties().get(0).type());
     assertEquals(Optional.empty(), unknown.provided());
+  }
+
+  /** A schema's ID is a hash of this text, so it must stay as Gson writes it. */
+  @Test
+  void theTextIsGsonsPrettyForm() {
+    PropertySchema property = property(ValueType.INT, Trait.LIST, "<a href='x'>&=\n\"é\u2028");
+    String text = SchemaJson.write(schema("1", List.of(property)));
+    GsonBuilder gson = new GsonBuilder().disableHtmlEscaping().setPrettyPrinting();
+    assertEquals(gson.create().toJson(JsonParser.parseString(text)) + "\n", text);
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Lists the beans of a started application that use configuration, and which of them cannot be
@@ -38,6 +39,7 @@ final class BeanCatalog {
 
   private final BeanContainer container;
   private final InjectedClasses injected;
+  final Predicate<ValuePoint> isLive;
   private final Map<Class<?>, List<Bean<?>>> byClass = new HashMap<>();
   private final Set<Class<?>> injectedClasses = new HashSet<>();
   private final Set<ValuePoint> points = new HashSet<>();
@@ -64,8 +66,14 @@ final class BeanCatalog {
    * Builds the catalog from the container's beans.
    *
    * @param setsBeans whether fields and setters are updated live
+   * @param isLive selects the mappings that are live wherever they are injected
    */
-  BeanCatalog(BeanContainer container, InjectedClasses injected, boolean setsBeans) {
+  BeanCatalog(
+      BeanContainer container,
+      InjectedClasses injected,
+      boolean setsBeans,
+      Predicate<ValuePoint> isLive) {
+    this.isLive = isLive;
     this.container = container;
     this.injected = injected;
     for (Bean<?> bean : injected.beans(container)) {
@@ -168,9 +176,13 @@ final class BeanCatalog {
   }
 
   private void add(LiveClass.Fixed fixed, BooleanSupplier exists, boolean warn) {
-    fixedUses.add(new FixedUse(fixed.title(), fixed.points(), exists));
-    if (warn) {
-      readOnceByApplication.add(fixed);
+    Set<ValuePoint> once = new HashSet<>(fixed.points());
+    once.removeIf(isLive);
+    if (!once.isEmpty()) {
+      fixedUses.add(new FixedUse(fixed.title(), once, exists));
+      if (warn) {
+        readOnceByApplication.add(new LiveClass.Fixed(fixed.title(), once));
+      }
     }
   }
 

@@ -5,6 +5,8 @@ import io.holdfast.config.core.apply.Findings;
 import io.holdfast.config.internal.evidence.Observation;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Readers;
+import io.holdfast.config.internal.evidence.Reads;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.eclipse.microprofile.config.Config;
@@ -36,6 +38,29 @@ final class BeanEvidence implements Readers {
   }
 
   @Override
+  public Set<String> declaredNames() {
+    Set<String> names = new HashSet<>(catalog.startupCode().namesRead());
+    catalog.ownClasses().values().forEach(own -> own.forEach(point -> names.add(point.root())));
+    names.remove("");
+    return names;
+  }
+
+  @Override
+  public boolean readsOnce(String name, List<Reads.Reader> observed) {
+    // Until the first change, it is not known which properties a mapping has, so use its prefix.
+    Set<ValuePoint> points = values.declaredFrom(name, false);
+    values.groups().stream()
+        .filter(one -> name.startsWith(one.prefix() + "."))
+        .forEach(points::add);
+    return !restart.readersOf(name, points, observed).isEmpty() && !isFixedAtBuildTime(name);
+  }
+
+  @Override
+  public List<String> liveSettings() {
+    return restart.dataSources.liveInSchema();
+  }
+
+  @Override
   public boolean isFixedAtBuildTime(String name) {
     return ignored.isFixedAtBuildTime(name);
   }
@@ -51,6 +76,7 @@ final class BeanEvidence implements Readers {
     List<String> titles = points.stream().map(ValuePoint::title).toList();
     StartupCode code = catalog.startupCode();
     findings.addTo(facts, name);
+    restart.dataSources.following(name).forEach(title -> facts.used(List.of(title)));
     facts.rejectedBy(findings.rejecting(one -> titles.contains(one.target())));
     facts.rejectedBy(
         code.providedFrom(name).stream()
@@ -61,14 +87,14 @@ final class BeanEvidence implements Readers {
     for (RestartRequired.Reader reader : readers) {
       if (!reader.exists()) {
         facts.awaitedBy(reader.title());
-      } else if (seen.changed() && seen.derived()) {
+      } else if (seen.changed() && (seen.derived() || reader.observed())) {
         facts.readEarlierBy(List.of(reader.title()));
       }
     }
     facts.possiblyKeptBy(code.possibleReadersOf(name, points));
     // True if the property's own value has changed, and not just a property that it refers to with
-    // ${...}. For such a change, all code that still holds the old value has already been recorded
-    // as needing a restart. Any other code that reads the property thus has the new value.
+    // ${...}. Such a change is held back if some code would keep the old value. Any code that reads
+    // the property thus has the new value.
     boolean compared = seen.changed() && !seen.derived();
     // True if the property may be reported as used only after a lookup of it was seen at run time.
     // An injection point alone does not always prove a use: a @Dependent bean, for example, may
@@ -79,7 +105,8 @@ final class BeanEvidence implements Readers {
             || (!readers.isEmpty()
                 && !compared
                 && points.stream().noneMatch(ValuePoint.Group.class::isInstance));
-    if (!points.isEmpty() && (!needsLookup || seen.lookedUp())) {
+    boolean injected = points.stream().anyMatch(point -> !values.isUncalled(point, name));
+    if (injected && (!needsLookup || seen.lookedUp())) {
       facts.used(titles);
     }
   }

@@ -8,7 +8,6 @@ import io.holdfast.config.core.apply.Round;
 import io.holdfast.config.core.status.Outcome;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.Follower;
-import io.holdfast.config.internal.RuntimeSettings;
 import io.holdfast.config.internal.StoreView;
 import io.holdfast.config.internal.evidence.Readers;
 import io.holdfast.config.internal.schema.RuntimeMappings;
@@ -23,8 +22,8 @@ import java.util.function.Consumer;
 
 /**
  * Applies each change to the application in a fixed order: it converts the values, sets fields and
- * {@code Live} holders, and then recreates {@code RefreshScoped} beans. Afterwards it determines
- * what could not be updated live.
+ * {@code Live} holders, and then recreates {@code RefreshScoped} beans. Before that, it determines
+ * which properties need a restart.
  */
 final class BeanUpdater implements Follower {
   private final BeanContainer container;
@@ -39,6 +38,9 @@ final class BeanUpdater implements Follower {
   private final RestartRequired restart;
   private final HiddenValues hidden;
   private boolean foundProviders;
+
+  /** The properties that the current change concerns, including those that it holds back. */
+  private final Set<String> validated = new HashSet<>();
 
   /**
    * The new values that lookups already see, but that have not been injected into the beans yet.
@@ -70,6 +72,7 @@ final class BeanUpdater implements Follower {
       LiveBeans beans,
       RefreshedBeans refreshed,
       Consumer<Object> registration,
+      DataSources dataSources,
       FollowedStores stores) {
     this.container = container;
     this.catalog = catalog;
@@ -81,13 +84,15 @@ final class BeanUpdater implements Follower {
     RuntimeMappings mappings = new RuntimeMappings(values.reader().config());
     ignored = new IgnoredProperties(values, mappings);
     hidden = new HiddenValues(values);
-    restart = new RestartRequired(values, beans, catalog, mappings, stores, findings);
+    restart = new RestartRequired(values, beans, catalog, mappings, dataSources, stores, ignored);
   }
 
   @Override
   public Outcome start(StoreView view) {
+    restart.dataSources.start(view);
     catalog.points().forEach(values::add);
     values.reader().mappings().forEach(values::add);
+    values.confirm(view);
     catalog.warnOfFixed(restart.listed);
     ignored.start(view);
     if (view.isOverlaid()) {
@@ -143,11 +148,18 @@ final class BeanUpdater implements Follower {
   @Override
   public Runnable prepare(
       Set<String> names, StoreView before, StoreView after, Round round, Runnable toLookups) {
+    Runnable toPools = restart.dataSources.prepare(names, after, round);
     Map<ValuePoint, LiveValues.Renewal> renewals =
         values.validate(names, before, failures(names, round));
+    validated.addAll(names);
+    if (round.isFinal()) {
+      restart.find(names, renewals, before, round);
+    }
     return () -> {
+      toPools.run();
       toLookups.run();
       after.run(() -> values.publish(renewals, names, uncommitted.inputs));
+      values.confirm(after);
       uncommitted.renewals.putAll(renewals);
       uncommitted.names.addAll(names);
     };
@@ -227,14 +239,12 @@ final class BeanUpdater implements Follower {
     changedInputs.values().forEach(inputs -> inputs.retainAll(names));
     changedInputs.values().removeIf(Set::isEmpty);
     changedInputs.keySet().forEach(point -> beans.announce(point, notices));
-    if (!names.isEmpty()) {
-      hidden.update(names);
+    if (!validated.isEmpty()) {
+      hidden.update(validated);
+      validated.clear();
     }
     ignored.update(names, after);
-    Set<String> effective = new HashSet<>(names);
-    effective.removeIf(
-        name -> ignored.isFixedAtBuildTime(name) || RuntimeSettings.isReadBeforeStore(name));
-    restart.update(effective, changedInputs, before, after);
+    names.forEach(restart::followExpression);
     return outcome();
   }
 

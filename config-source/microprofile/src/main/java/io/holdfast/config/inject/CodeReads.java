@@ -3,10 +3,12 @@ package io.holdfast.config.inject;
 import io.holdfast.config.core.classfile.CallGraph;
 import io.holdfast.config.core.classfile.CallGraph.Classes;
 import io.holdfast.config.core.classfile.CallGraph.Target;
+import io.holdfast.config.core.classfile.ClassFile;
 import io.holdfast.config.core.classfile.ClassFile.Code;
 import io.holdfast.config.core.classfile.ClassFile.Kind;
 import io.holdfast.config.core.classfile.ClassFile.Step;
 import io.holdfast.config.core.classfile.CodeWalk;
+import io.holdfast.config.core.classfile.LogStatements;
 import jakarta.inject.Inject;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -92,7 +94,10 @@ final class CodeReads extends CodeWalk {
   @Override
   protected void visit(Target target, List<Step> steps) {
     Code code = target.code();
-    code.lookups().forEach(lookup -> lookups.add(lookup.name()));
+    code.lookups().stream()
+        .map(ClassFile.Lookup::name)
+        .filter(name -> !LogStatements.containAll(List.of(code), step -> step.isText(name)))
+        .forEach(lookups::add);
     if (code.listsNames()) {
       classes
           .file(target.owner())

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -49,6 +50,7 @@ public class Following implements ApplicationStatus {
       new RefreshedBeans(this::inputsOf, DESTROYED_AFTER, contexts);
 
   private volatile Optional<FollowedStores> stores = Optional.empty();
+  private volatile Optional<DataSources> dataSources = Optional.empty();
   private volatile Runnable removeMetrics = () -> {};
 
   /** False once it is known that fields and setters are not updated live. */
@@ -150,7 +152,12 @@ public class Following implements ApplicationStatus {
     }
     SchemaFile.of(config)
         .ifPresent(
-            file -> file.write(describe(new BeanCatalog(container, injected, follows(config)))));
+            file -> {
+              // A schema describes the application as it runs with a store.
+              boolean follows = follows(config);
+              Predicate<ValuePoint> live = point -> follows && values.reader().canBeLive(point);
+              file.write(describe(new BeanCatalog(container, injected, follows, live)));
+            });
     if (stores.isEmpty()) {
       return;
     }
@@ -159,13 +166,23 @@ public class Following implements ApplicationStatus {
           .classes()
           .forEach(type -> LiveClass.of(type).points().forEach(point -> values.add(point, type)));
     }
-    BeanCatalog catalog = new BeanCatalog(container, injected, collectsBeans);
+    BeanCatalog catalog =
+        new BeanCatalog(
+            container, injected, collectsBeans, point -> values.live(point).isPresent());
+    dataSources = Optional.of(new DataSources(container, config, stores.get(), collectsBeans));
     partialUses.forEach(stores.get()::reportPartialUse);
     stores
         .get()
         .follow(
             new BeanUpdater(
-                container, catalog, values, beans, refreshed, this::createdByQuarkus, stores.get()),
+                container,
+                catalog,
+                values,
+                beans,
+                refreshed,
+                this::createdByQuarkus,
+                dataSources.get(),
+                stores.get()),
             List.copyOf(configs.ofModules().values()),
             contexts::run,
             observers -> contexts.run(Following.class, observers));
@@ -195,6 +212,7 @@ public class Following implements ApplicationStatus {
   /** Called when the last observer of a startup event has run. */
   void startupEnded() {
     if (startups.decrementAndGet() <= 0) {
+      dataSources.ifPresent(DataSources::checkStagedStart);
       stores.ifPresent(FollowedStores::startupEnded);
     }
   }
@@ -273,6 +291,7 @@ public class Following implements ApplicationStatus {
       return;
     }
     stores.ifPresent(followed -> followed.close(isDeployed()));
+    dataSources.ifPresent(DataSources::stop);
     contexts.stop();
     removeMetrics.run();
     refreshed.destroyAll();

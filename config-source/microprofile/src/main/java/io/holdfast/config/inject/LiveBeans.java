@@ -17,8 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Tracks the beans and holders that were injected with configuration, and injects new values into
@@ -129,7 +127,7 @@ final class LiveBeans {
     do {
       seen = changes.get();
       for (LiveMember member : known.members()) {
-        if (member.points().stream().anyMatch(values::isRenewed)) {
+        if (member.points().stream().anyMatch(point -> values.needsInjection(point, beanClass))) {
           put(beanClass, member, List.of(bean), Runnable::run)
               .values()
               .forEach(
@@ -184,18 +182,6 @@ final class LiveBeans {
         .toList();
   }
 
-  /**
-   * Returns the names of the fields and setters that get live updates of this value. Includes only
-   * classes that match {@code types} and have an instance.
-   */
-  Stream<String> followersOf(ValuePoint point, Predicate<Class<?>> types) {
-    return classes.values().stream()
-        .filter(known -> !known.instances().isEmpty() && types.test(known.type()))
-        .flatMap(known -> known.members().stream())
-        .filter(member -> member.points().contains(point) && !rewritten.contains(member))
-        .map(LiveMember::toString);
-  }
-
   /** Forgets all beans, once it is known that fields and setters are not updated live. */
   void forgetBeans() {
     classes.clear();
@@ -204,7 +190,7 @@ final class LiveBeans {
   /** Creates and registers a {@code Live} holder for a value. */
   LiveValue holder(ValuePoint point, Class<?> owner) {
     forgetWhatIsGone();
-    values.add(point, owner);
+    values.addHeld(point, owner);
     long seen = changes.get();
     LiveValue holder = new LiveValue(values.present(point, owner), owner, contexts);
     Set<Reference<?>> siblings =
@@ -330,7 +316,7 @@ final class LiveBeans {
     for (Object bean : beans) {
       try {
         List<Object> present = new ArrayList<>();
-        member.points().forEach(point -> present.add(values.present(point, type)));
+        member.points().forEach(point -> present.add(values.toInject(point, type)));
         context.execute(() -> member.set(bean, present));
       } catch (RuntimeException refused) {
         failed.put(bean, Objects.requireNonNullElse(refused.getCause(), refused));

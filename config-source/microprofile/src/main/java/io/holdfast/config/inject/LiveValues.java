@@ -1,9 +1,11 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.PropertyLookups;
+import io.holdfast.config.RefreshScoped;
 import io.holdfast.config.internal.Dependents;
 import io.holdfast.config.internal.StoreView;
 import io.holdfast.config.internal.evidence.RawValues;
+import io.holdfast.config.internal.mapping.LiveMapping;
 import io.holdfast.formats.keys.ListNames;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,6 +69,9 @@ final class LiveValues {
 
   /** The class loaders of the beans that each value is injected into. */
   private final Map<ValuePoint, Set<ClassLoader>> owners = new ConcurrentHashMap<>();
+
+  /** The values of which some bean has a copy, so that its calls of a mapping are not seen. */
+  private final Set<ValuePoint> copied = ConcurrentHashMap.newKeySet();
 
   private volatile boolean started;
 
@@ -215,8 +220,11 @@ final class LiveValues {
     return renewed.getOrDefault(point, Map.of()).containsValue(Optional.ofNullable(value));
   }
 
-  boolean isRenewed(ValuePoint point) {
-    return renewed.containsKey(point);
+  /** Returns whether a new bean may need another value than the container has injected. */
+  boolean needsInjection(ValuePoint point, Class<?> owner) {
+    return renewed.containsKey(point)
+        || (owner.isAnnotationPresent(RefreshScoped.class)
+            && readerOf(owner.getClassLoader()).live(point).isPresent());
   }
 
   /**
@@ -231,6 +239,47 @@ final class LiveValues {
       return ofChange.orElse(null);
     }
     return own.read(point instanceof ValuePoint.Property property ? property.orZero() : point);
+  }
+
+  /**
+   * Returns the value for a field or setter, which is the facade if it is a live mapping. A
+   * refresh-scoped bean gets a copy, which matches what it has built until it is replaced.
+   */
+  Object toInject(ValuePoint point, Class<?> owner) {
+    if (owner.isAnnotationPresent(RefreshScoped.class)) {
+      copied.add(point);
+    }
+    return readerOf(owner.getClassLoader())
+        .live(point)
+        .map(
+            live -> owner.isAnnotationPresent(RefreshScoped.class) ? live.visible() : live.facade())
+        .orElseGet(() -> present(point, owner));
+  }
+
+  /**
+   * Returns the object that keeps a mapping current wherever it is injected; empty for any other
+   * value, and if the modules of an EAR have separate ones.
+   */
+  Optional<LiveMapping> live(ValuePoint point) {
+    Optional<LiveMapping> live = reader().live(point);
+    return live.filter(
+        one -> moduleReaders.values().stream().allMatch(module -> module.live(point).equals(live)));
+  }
+
+  /** Starts tracking a value that a {@code Live} of a class holds. */
+  void addHeld(ValuePoint point, Class<?> owner) {
+    add(point, owner);
+    copied.add(point);
+  }
+
+  /** Returns whether the value is a mapping whose member for this property nothing has called. */
+  boolean isUncalled(ValuePoint point, String name) {
+    return !copied.contains(point) && live(point).filter(one -> one.isUncalled(name)).isPresent();
+  }
+
+  /** Tells the live mappings that they now have these values. */
+  void confirm(StoreView view) {
+    groups.forEach(group -> reader().live(group).ifPresent(live -> live.confirm(view)));
   }
 
   /** Re-reads the values that depend on the changed properties, without applying them. */
@@ -275,11 +324,15 @@ final class LiveValues {
   private boolean isInvalid(ValuePoint point, Renewal renewal) {
     return renewal
         .failure()
-        .filter(
-            failure ->
-                !(failure instanceof NoSuchElementException)
-                    || RawValues.hasExpression(reader().config(), point.root()))
+        .filter(failure -> !(failure instanceof NoSuchElementException) || isSet(point, renewal))
         .isPresent();
+  }
+
+  /** The runtime reports an empty value, or one with an undefined reference, as a missing one. */
+  private boolean isSet(ValuePoint point, Renewal renewal) {
+    return renewal.madeFrom().stream()
+        .filter(name -> name.equals(point.root()) || ListNames.root(name).equals(point.root()))
+        .anyMatch(name -> RawValues.isSet(reader().config(), name));
   }
 
   /**

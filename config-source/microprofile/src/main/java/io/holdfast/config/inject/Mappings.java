@@ -24,9 +24,9 @@ final class Mappings {
     return on(type, ANNOTATION).isPresent();
   }
 
-  static boolean isOfQuarkus(Class<?> type) {
-    return Stream.of(type.getAnnotations())
-        .anyMatch(annotation -> annotation.annotationType().getName().equals(OF_QUARKUS));
+  /** Returns whether a mapping has {@code @ConfigRoot}, which an application's own may have too. */
+  static boolean isRoot(Class<?> type) {
+    return on(type, OF_QUARKUS).isPresent();
   }
 
   /**

@@ -31,6 +31,21 @@ final class OptionalDependencies {
     return isPresent("jakarta.validation.Validation");
   }
 
+  /** Returns whether Quarkus has JDBC pools, so that {@link AgroalPool} can be used. */
+  static boolean hasAgroal() {
+    return isPresent("io.quarkus.agroal.DataSource");
+  }
+
+  /** Returns whether Quarkus has reactive SQL clients, which read the same credentials. */
+  static boolean hasReactiveDataSources() {
+    return isPresent("io.quarkus.reactive.datasource.ReactiveDataSource");
+  }
+
+  /** Returns whether SmallRye Config's CDI extension is present, which registers the mappings. */
+  static boolean hasMappings() {
+    return isPresent("io.smallrye.config.inject.ConfigExtension");
+  }
+
   private static boolean isPresent(String className) {
     try {
       Class.forName(className, false, OptionalDependencies.class.getClassLoader());

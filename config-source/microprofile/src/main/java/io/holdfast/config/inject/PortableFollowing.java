@@ -4,6 +4,7 @@ import io.holdfast.config.ConfigChanged;
 import io.holdfast.config.ConfigRejected;
 import io.holdfast.config.RefreshScoped;
 import io.holdfast.config.internal.Deployment;
+import io.holdfast.config.internal.FollowedStores;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.BeforeDestroyed;
@@ -12,6 +13,7 @@ import jakarta.enterprise.context.spi.CreationalContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.spi.AfterBeanDiscovery;
+import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
 import jakarta.enterprise.inject.spi.Bean;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.BeforeShutdown;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.eclipse.microprofile.config.ConfigProvider;
 import org.eclipse.microprofile.config.inject.ConfigProperties;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -163,6 +166,15 @@ public class PortableFollowing implements Extension {
           discovery.addObserverMethod(
               new ModuleObserver(type, Integer.MAX_VALUE, following::startupEnded));
         });
+  }
+
+  /** Runs directly after SmallRye Config has registered the mappings, before any is injected. */
+  void makeMappingsLive(
+      @Observes @Priority(ObserverMethod.DEFAULT_PRIORITY + 1)
+          AfterDeploymentValidation validation) {
+    if (OptionalDependencies.hasMappings()) {
+      FollowedStores.of(ConfigProvider.getConfig()).ifPresent(FollowedStores::makeMappingsLive);
+    }
   }
 
   void started(@Observes Startup startup) {

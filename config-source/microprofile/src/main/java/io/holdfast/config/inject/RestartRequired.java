@@ -1,6 +1,6 @@
 package io.holdfast.config.inject;
 
-import io.holdfast.config.core.apply.Findings;
+import io.holdfast.config.core.apply.Round;
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.config.internal.FollowedStores;
 import io.holdfast.config.internal.RuntimeSettings;
@@ -8,9 +8,10 @@ import io.holdfast.config.internal.StoreView;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.evidence.Reads;
 import io.holdfast.config.internal.evidence.Site;
+import io.holdfast.config.internal.mapping.LiveMapping;
 import io.holdfast.config.internal.schema.RuntimeMappings;
+import io.holdfast.formats.keys.ProfileNames;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,10 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Finds the changed properties that need a restart, because some code has read them only once and
- * still has the old value. Updated by one thread at a time.
+ * would keep the old value. Updated by one thread at a time.
  */
 final class RestartRequired {
 
@@ -46,6 +48,7 @@ final class RestartRequired {
   }
 
   final ListedProperties listed;
+  final DataSources dataSources;
   private final LiveValues values;
   private final LiveBeans beans;
   private final BeanCatalog catalog;
@@ -54,16 +57,12 @@ final class RestartRequired {
   private final Map<ValuePoint, List<BeanCatalog.FixedUse>> uses = new HashMap<>();
 
   /**
-   * The properties that need a restart and whose value has a <code>${...}</code> reference.
-   * Changing the referenced property needs a restart too.
+   * The properties that may need a restart and whose value has a <code>${...}</code> reference.
+   * Changing the referenced property then needs one too.
    */
   private final Set<ValuePoint> expressions = ConcurrentHashMap.newKeySet();
 
-  private final Findings findings;
-
-  /** The revision of the stored configuration that the beans currently have. */
-  private StoreView present;
-
+  private final IgnoredProperties ignored;
   private boolean scanned;
 
   RestartRequired(
@@ -71,9 +70,11 @@ final class RestartRequired {
       LiveBeans beans,
       BeanCatalog catalog,
       RuntimeMappings mappings,
+      DataSources dataSources,
       FollowedStores stores,
-      Findings findings) {
-    this.findings = findings;
+      IgnoredProperties ignored) {
+    this.dataSources = dataSources;
+    this.ignored = ignored;
     this.values = values;
     this.beans = beans;
     this.catalog = catalog;
@@ -86,19 +87,29 @@ final class RestartRequired {
   }
 
   /**
-   * Finds the properties that need a restart and whose value has a <code>${...}</code> reference to
-   * another property. Scans only once, before the first configuration change.
+   * Finds the properties that may need a restart and whose value has a <code>${...}</code>
+   * reference to another property. Scans only once, before the first configuration change.
    */
   void prepare() {
     if (!scanned) {
       scanned = true;
       values.reader().config().getPropertyNames().forEach(this::followExpression);
+      // The defaults of a mapping's map entries are not among those names.
+      values.readPending();
+      for (ValuePoint group : values.groups()) {
+        values.madeFrom(group).stream()
+            .filter(name -> !ProfileNames.isMarked(name))
+            .forEach(this::followExpression);
+      }
     }
   }
 
-  private void followExpression(String name) {
-    if (listed.needsRestart(name, RuntimeSettings.isOne(name) && !RuntimeSettings.isLogLevel(name))
+  /** Starts tracking what a property refers to, if it may need a restart. */
+  void followExpression(String name) {
+    boolean setting = RuntimeSettings.isOne(name) && !RuntimeSettings.isLogLevel(name);
+    if (listed.needsRestart(name, setting || mappingsOver(name).findAny().isPresent())
         && !RuntimeSettings.isReadBeforeStore(name)
+        && !dataSources.isCredential(name)
         && RawValues.hasExpression(values.reader().config(), name)) {
       ValuePoint point = ValuePoint.Property.anyValueOf(name);
       expressions.add(point);
@@ -106,69 +117,67 @@ final class RestartRequired {
     }
   }
 
+  private Stream<LiveMapping> mappingsOver(String name) {
+    return values.groups().stream()
+        .filter(group -> name.startsWith(group.prefix()))
+        .flatMap(group -> values.live(group).stream());
+  }
+
   /**
-   * Records which of the changed properties need a restart, because some code has read them only
-   * once.
+   * Adds the changed properties that need a restart to {@code round}. Lookups on this thread must
+   * return the new values.
    *
-   * @param changed the names of the changed properties
-   * @param changedInputs for each injected value that was read again, the changed properties that
-   *     it depends on
+   * @param renewals the new values of the injection points that the change affects
    */
-  void update(
+  void find(
       Set<String> changed,
-      Map<ValuePoint, Set<String>> changedInputs,
+      Map<ValuePoint, LiveValues.Renewal> renewals,
       StoreView before,
-      StoreView after) {
-    present = after;
+      Round round) {
     Map<String, Set<ValuePoint>> points = new HashMap<>();
-    changedInputs.forEach(
-        (point, names) ->
-            names.forEach(name -> points.computeIfAbsent(name, key -> new HashSet<>()).add(point)));
-    for (String name : changed) {
-      followExpression(name);
-      List<Reader> readers =
-          readersOf(name, points.getOrDefault(name, Set.of()), stores.onceReaders(name)).stream()
-              .filter(Reader::exists)
-              .toList();
-      if (!readers.isEmpty()) {
-        Optional<String> former = before.read(() -> stores.textAtStart(name));
-        readers.forEach(
-            reader ->
-                findings.readOnce(
-                    name, reader, reader.title(), () -> isStale(name, reader, former)));
-        points.getOrDefault(name, Set.of()).stream()
-            .flatMap(
-                point ->
-                    beans.followersOf(
-                        point, type -> BeanCatalog.isOwn(type) && isApart(type, readers)))
-            .min(Comparator.naturalOrder())
-            .ifPresent(follower -> findings.followed(name, follower));
+    renewals.forEach(
+        (point, renewal) -> {
+          // A property that only a new value refers to is not an input while that value is held
+          // back.
+          Stream.concat(
+                  values.madeFrom(point).stream(),
+                  renewal.madeFrom().stream()
+                      .filter(name -> ProfileNames.plain(name).startsWith(point.root())))
+              .filter(changed::contains)
+              .forEach(
+                  name ->
+                      points
+                          .computeIfAbsent(ProfileNames.plain(name), key -> new HashSet<>())
+                          .add(point));
+        });
+    for (String name : changed.stream().map(ProfileNames::plain).distinct().toList()) {
+      if (RuntimeSettings.isReadBeforeStore(name) || ignored.isFixedAtBuildTime(name)) {
+        continue;
+      }
+      Set<ValuePoint> own = points.getOrDefault(name, Set.of());
+      round.requireRestart(name, staleReadersOf(name, own, before));
+      for (ValuePoint point : listed.isLive(name) ? Set.<ValuePoint>of() : own) {
+        Optional<Object> next =
+            renewals.get(point).values().getOrDefault(values.reader().config(), Optional.empty());
+        next.flatMap(plain -> values.live(point).map(live -> live.readersOfEntry(name, plain)))
+            .ifPresent(readers -> round.requireRestart(name, readers));
       }
     }
   }
 
-  /**
-   * Returns whether none of the {@code readers}, which read a property only once, is in the given
-   * class. Only then does updating an injected field of the class show that a change has taken
-   * effect. Otherwise, the class may have used that field only at startup.
-   */
-  private static boolean isApart(Class<?> type, List<Reader> readers) {
-    return readers.stream().noneMatch(one -> one.title().startsWith(type.getSimpleName() + "."));
-  }
-
-  /**
-   * Returns whether code that read a property only once still has an outdated value. It does not if
-   * the property is back at the value that the code read, or if the code has since been seen to
-   * look it up again.
-   *
-   * @param read the value that the code read; empty if the property was not set
-   */
-  private boolean isStale(String name, Reader reader, Optional<String> read) {
-    return !reader.seesSame(read, present.read(() -> stores.textAtStart(name)))
-        && (!reader.observed()
-            || stores.onceReaders(name).stream()
-                .map(Reads.Reader::title)
-                .anyMatch(reader.title()::equals));
+  /** Returns the code that would keep another value of a property than this thread sees. */
+  private List<String> staleReadersOf(String name, Set<ValuePoint> points, StoreView before) {
+    List<Reader> readers =
+        readersOf(name, points, stores.onceReaders(name)).stream().filter(Reader::exists).toList();
+    if (readers.isEmpty()) {
+      return List.of();
+    }
+    Optional<String> former = before.read(() -> stores.textAtStart(name));
+    Optional<String> next = stores.textAtStart(name);
+    return readers.stream()
+        .filter(reader -> !reader.seesSame(former, next))
+        .map(Reader::title)
+        .toList();
   }
 
   /**
@@ -195,9 +204,11 @@ final class RestartRequired {
       for (BeanCatalog.FixedUse use : uses.getOrDefault(point, List.of())) {
         readers.add(new Reader(use.title(), defaultValue, use.exists().getAsBoolean(), false));
       }
-      if (expressions.contains(point) || isOfFramework(point)) {
+      if (isOfFramework(point) || (expressions.contains(point) && isSetting(point.root()))) {
         readers.add(RUNTIME);
       }
+      callersOf(name, point)
+          .forEach(title -> readers.add(new Reader(title, Optional.empty(), true, false)));
     }
     StartupCode code = catalog.startupCode();
     for (StartupCode.Use use : code.usesOf(name, points)) {
@@ -208,25 +219,43 @@ final class RestartRequired {
     boolean rebuilt = points.stream().anyMatch(ValuePoint.Group.class::isInstance);
     observed.stream()
         .filter(reader -> !(reader.mapping() && rebuilt))
+        .filter(reader -> !dataSources.replaces(reader, name))
+        .filter(reader -> !(reader.assumed() && mappings.isOfApplication(name, !points.isEmpty())))
         .forEach(reader -> readers.add(new Reader(reader.title(), Optional.empty(), true, true)));
     if (!RuntimeSettings.isLogLevel(name)) {
       code.listersOf(name)
           .forEach(title -> readers.add(new Reader(title, Optional.empty(), true, false)));
       boolean mayBeMapped = points.isEmpty() || name.startsWith(RuntimeSettings.QUARKUS);
-      if (RuntimeSettings.isReserved(name) || (mayBeMapped && mappings.declares(name))) {
+      if (RuntimeSettings.isReserved(name)
+          || (mayBeMapped && mappings.declares(name) && !dataSources.isCredential(name))) {
         readers.add(RUNTIME);
       }
     }
     return readers;
   }
 
+  private boolean isSetting(String name) {
+    return !RuntimeSettings.isLogLevel(name) && mappings.isSetting(name);
+  }
+
   /**
-   * Returns whether the value is a framework's config mapping that no bean injects. The framework
-   * gets it directly from the Config, so it is not updated.
+   * Returns the startup code that has read a property, or one that refers to it, from a live
+   * mapping.
+   */
+  private Stream<String> callersOf(String name, ValuePoint point) {
+    return expressions.contains(point) && !listed.isLive(point.root())
+        ? mappingsOver(point.root()).flatMap(live -> live.readersOf(point.root()).stream())
+        : values.live(point).stream().flatMap(live -> live.readersOf(name).stream());
+  }
+
+  /**
+   * Returns whether the value is a config mapping that is not updated: a framework's that no bean
+   * injects, or a {@code @ConfigRoot} that is not live, whose injection points are not tracked.
    */
   private boolean isOfFramework(ValuePoint point) {
     return point instanceof ValuePoint.Group group
-        && Site.isFramework(group.type())
+        && (Site.isFramework(group.type())
+            || (Mappings.isRoot(group.type()) && !catalog.isLive.test(point)))
         && !catalog.points().contains(point);
   }
 

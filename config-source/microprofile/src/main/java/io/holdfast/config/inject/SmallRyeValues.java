@@ -3,6 +3,9 @@ package io.holdfast.config.inject;
 import io.holdfast.config.internal.SmallRyeArrays;
 import io.holdfast.config.internal.evidence.RawValues;
 import io.holdfast.config.internal.framework.SmallRyeMappings;
+import io.holdfast.config.internal.mapping.LiveMapping;
+import io.holdfast.config.internal.mapping.LiveMappings;
+import io.holdfast.config.internal.schema.RuntimeMappings;
 import io.smallrye.config.ConfigValue;
 import io.smallrye.config.Expressions;
 import io.smallrye.config.SecretKeys;
@@ -55,6 +58,20 @@ final class SmallRyeValues implements ValueReader {
   }
 
   @Override
+  public Optional<LiveMapping> live(ValuePoint point) {
+    return point instanceof ValuePoint.Group group
+        ? mappings.flatMap(all -> LiveMappings.find(all, group.type(), group.prefix()))
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean canBeLive(ValuePoint point) {
+    return point instanceof ValuePoint.Group group
+        && mappings.isPresent()
+        && LiveMappings.canBeLive(group.type());
+  }
+
+  @Override
   public List<String> profiles() {
     return config.getProfiles();
   }
@@ -83,7 +100,7 @@ final class SmallRyeValues implements ValueReader {
         all ->
             all.forEach(
                 (type, prefix) -> {
-                  if (!Mappings.isOfQuarkus(type) && ValuePoint.group(type).isPresent()) {
+                  if (!RuntimeMappings.isOfQuarkus(type) && ValuePoint.group(type).isPresent()) {
                     groups.add(new ValuePoint.Group(type, prefix));
                   }
                 }));
@@ -127,7 +144,10 @@ final class SmallRyeValues implements ValueReader {
     if (mappings.isPresent()) {
       SmallRyeMappings.Made made = mappings.get().make(group.type(), group.prefix());
       check(group, made.value());
-      publications.accept(made.publication());
+      publications.accept(
+          live(group)
+              .<Runnable>map(live -> () -> live.publish(made.value()))
+              .orElse(made.publication()));
       return made.value();
     }
     if (group.type().isInterface()) {

@@ -229,6 +229,8 @@ final class StartupCode {
       reloading.addAll(code.listeners);
       followed.addAll(code.followed);
     }
+    Set<ValuePoint> held = new HashSet<>();
+    LiveClass.addHolders(type, held, held);
     CodeReads again = new CodeReads(classes, type, reloading);
     if (!LiveClass.declaresRecreated(type)) {
       for (CallGraph.Target method : classes.methods(type)) {
@@ -242,6 +244,12 @@ final class StartupCode {
           String title = ClassFile.title(root.owner(), root.name());
           Set<CodeReads.Read> reads = new HashSet<>(code.reads);
           reads.removeIf(read -> again.reads.contains(read) || followed.contains(read.point()));
+          // A live mapping sees its own calls, unlike the copy that a Live holds.
+          reads.removeIf(
+              read ->
+                  catalog.isLive.test(read.point())
+                      && !held.contains(read.point())
+                      && !code.fromHolders.contains(read.point()));
           if (reloading.isEmpty()) {
             code.lookups.forEach(
                 name ->
@@ -291,6 +299,11 @@ final class StartupCode {
 
   private static boolean observesChanges(Method method) {
     return List.of(method.getParameterTypes()).contains(ConfigChanged.class);
+  }
+
+  /** Returns the property names and mapping prefixes that initialization code reads. */
+  Set<String> namesRead() {
+    return uses.keySet();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.Live;
+import io.holdfast.config.internal.schema.RuntimeMappings;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import jakarta.inject.Provider;
@@ -119,7 +120,7 @@ sealed interface ValuePoint {
       return Optional.of(new Group(group, prefixOf(element).orElseGet(() -> prefixOfClass(group))));
     }
     return group(group)
-        .filter(own -> !Mappings.isOfQuarkus(group))
+        .filter(own -> !RuntimeMappings.isOfQuarkus(group))
         .map(own -> new Group(group, Mappings.prefixAt(element).orElse(own.prefix())));
   }
 

@@ -1,6 +1,7 @@
 package io.holdfast.config.inject;
 
 import io.holdfast.config.internal.evidence.RawValues;
+import io.holdfast.config.internal.mapping.LiveMapping;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +28,16 @@ interface ValueReader {
   }
 
   Config config();
+
+  /** Returns the object that keeps an injected mapping current; empty for any other value. */
+  default Optional<LiveMapping> live(ValuePoint point) {
+    return Optional.empty();
+  }
+
+  /** Returns whether a value is a mapping that is live if the Config has a store. */
+  default boolean canBeLive(ValuePoint point) {
+    return false;
+  }
 
   /**
    * Returns the config mappings that are registered in the Config, whether or not a bean injects

@@ -114,7 +114,8 @@ public final class Deployment {
         .orElse(loader);
   }
 
-  private static boolean ownsProcess() {
+  /** Returns whether this library serves only one application, which has the process to itself. */
+  public static boolean ownsProcess() {
     ClassLoader library = Deployment.class.getClassLoader();
     return library == null
         || library.equals(ClassLoader.getSystemClassLoader())

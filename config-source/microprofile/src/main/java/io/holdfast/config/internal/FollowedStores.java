@@ -44,6 +44,12 @@ public interface FollowedStores extends ApplicationStatus {
   boolean isSameAs(FollowedStores other);
 
   /**
+   * Makes the config mappings of a SmallRye Config live. Must be called after they are registered,
+   * and before any is injected.
+   */
+  void makeMappingsLive();
+
+  /**
    * Passes every configuration change to {@code follower}, which updates the application's beans.
    * Includes the changes that were made since the stores were first read.
    *
@@ -60,6 +66,9 @@ public interface FollowedStores extends ApplicationStatus {
    */
   void reportPartialUse(String property, Supplier<Optional<String>> problem);
 
+  /** Applies the stored values again, because a rejected one may be accepted now. */
+  void applyAgain();
+
   /**
    * Marks the end of the application's startup. Called when the last observer of the CDI startup
    * event has run.
@@ -67,8 +76,8 @@ public interface FollowedStores extends ApplicationStatus {
   void startupEnded();
 
   /**
-   * Returns the code that looked up an earlier value of a property, and is not expected to look it
-   * up again.
+   * Returns the code that looked up another value of a property than this thread sees, and is not
+   * expected to look it up again.
    */
   List<Reads.Reader> onceReaders(String name);
 

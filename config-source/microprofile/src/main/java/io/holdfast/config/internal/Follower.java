@@ -44,7 +44,7 @@ public interface Follower {
    * return the new values; those on other threads do not.
    *
    * @param names the changed properties
-   * @param round collects the properties whose new values are rejected
+   * @param round collects the properties whose new values are rejected or need a restart
    * @param toLookups makes Config lookups on all threads return the new values
    * @return the action to run if the change is accepted. It runs {@code toLookups}, and makes beans
    *     that are created afterwards get the new values

@@ -36,4 +36,7 @@ public interface StoreView {
    * values.
    */
   boolean isOverlaid();
+
+  /** Returns the properties that those changes set or delete. */
+  Set<String> stagedNames();
 }

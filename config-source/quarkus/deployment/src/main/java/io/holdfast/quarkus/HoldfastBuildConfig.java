@@ -15,8 +15,8 @@ public interface HoldfastBuildConfig {
   /** The settings of the store that Dev Services start in dev and test mode. */
   interface DevServices {
     /**
-     * Whether a store is started in development and tests when {@code holdfast.config.url} is not
-     * set.
+     * Whether a store is started in dev mode when {@code holdfast.config.url} is not set, and in a
+     * test that names no store itself.
      */
     @WithDefault("true")
     boolean enabled();

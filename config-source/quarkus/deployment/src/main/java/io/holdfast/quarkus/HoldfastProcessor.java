@@ -1,5 +1,6 @@
 package io.holdfast.quarkus;
 
+import io.holdfast.config.internal.TestSources;
 import io.holdfast.testing.TestStore;
 import io.quarkus.deployment.IsDevServicesSupportedByLaunchMode;
 import io.quarkus.deployment.annotations.BuildProducer;
@@ -22,13 +23,14 @@ final class HoldfastProcessor {
     return new FeatureBuildItem(FEATURE);
   }
 
-  /** Starts a store in dev and test mode if the application configures none. */
+  /** Starts a store in dev and test mode, unless there is one that this mode may use. */
   @BuildStep(onlyIf = {IsDevServicesSupportedByLaunchMode.class, DevServicesConfig.Enabled.class})
   void offerStore(
       HoldfastBuildConfig config,
       LaunchModeBuildItem mode,
       BuildProducer<DevServicesResultBuildItem> services) {
-    if (config.devservices().enabled() && (namesNoStore() || (mode.isTest() && keepsTestsAway()))) {
+    boolean keptAway = mode.isTest() && !TestSources.allowStoreOf(ConfigProvider.getConfig());
+    if (config.devservices().enabled() && (namesNoStore() || keptAway)) {
       services.produce(
           DevServicesResultBuildItem.<DevStore>owned()
               .feature(FEATURE)
@@ -38,13 +40,6 @@ final class HoldfastProcessor {
               .configProvider(Map.of(URL, DevStore::getConnectionInfo))
               .build());
     }
-  }
-
-  private static boolean keepsTestsAway() {
-    return ConfigProvider.getConfig()
-        .getOptionalValue("holdfast.config.in-tests", String.class)
-        .filter(value -> value.strip().equalsIgnoreCase("disabled"))
-        .isPresent();
   }
 
   /**

@@ -24,7 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * The file operations that differ between POSIX systems and Windows, for the driver, the
- * ConfigSource and the server. Their guarantees are described in docs/reference/platforms.md.
+ * ConfigSource and the server. Their guarantees are described in docs/reference/not-supported.md.
  */
 public final class PlatformFiles {
   private static final Set<PosixFilePermission> PRIVATE_FILE =

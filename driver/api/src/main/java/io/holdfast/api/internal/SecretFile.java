@@ -1,13 +1,18 @@
-package io.holdfast.driver.internal.credential;
+package io.holdfast.api.internal;
 
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads a file with a password or a token, as mounted secrets and editors leave them. */
+/**
+ * Reads a password or a token from a file, for the driver, the command line and the server. No
+ * message quotes the content.
+ */
 public final class SecretFile {
   /** A password can be a token too. */
   private static final int BYTES_MAX = 16_384;
@@ -15,44 +20,67 @@ public final class SecretFile {
   private SecretFile() {}
 
   /**
-   * The text without the mark and the line end that an editor may have added; no message shows it.
+   * Returns the first line of a file.
+   *
+   * @throws FileSystemException if the file is missing, or that line is empty or not text
    */
-  public static String read(Path path) throws IOException {
-    return content(path, "a password");
+  public static String password(Path file) throws IOException {
+    String password = firstLine(file);
+    if (password.isEmpty()) {
+      throw unusable(file, "no password on its first line");
+    }
+    return password;
   }
 
-  /** Reads a bearer token, which must be valid in an HTTP header. */
-  public static String readToken(Path path) throws IOException {
-    String token = content(path, "a token").strip();
-    if (!token.matches("[!-~]+")) {
-      throw new IOException(path + " must contain only a token: one line of ASCII without spaces");
+  /** Returns the first line of a file, which may be empty. */
+  public static String firstLine(Path file) throws IOException {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+      return firstLine(in);
+    } catch (CharConversionException notText) {
+      throw unusable(file, notText.getMessage());
     }
-    return token;
   }
 
-  private static String content(Path path, String expected) throws IOException {
-    byte[] bytes;
-    try (InputStream file = Files.newInputStream(path)) {
-      bytes = file.readNBytes(BYTES_MAX + 1);
+  /**
+   * Returns the first line of a stream, which may be empty. The following lines stay in the stream,
+   * unless it is UTF-16, in which the byte of a line feed can be half of another character.
+   *
+   * @throws CharConversionException if the line is too long or not text
+   */
+  public static String firstLine(InputStream in) throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    for (int next = in.read(); next >= 0; next = in.read()) {
+      if (next == '\n' && !TextFile.isUtf16(line.toByteArray())) {
+        break;
+      }
+      line.write(next);
+      if (line.size() > BYTES_MAX) {
+        throw new CharConversionException("its first line is longer than 16 KiB");
+      }
     }
-    if (bytes.length > BYTES_MAX) {
-      throw new IOException(
-          path + " is too large for " + expected + ": more than " + BYTES_MAX + " B");
-    }
-    String text = new String(bytes, encoding(bytes, StandardCharsets.UTF_8));
-    String secret = text.replaceFirst("^\ufeff", "").replaceFirst("[\r\n]+$", "");
-    if (secret.isEmpty()) {
-      throw new IOException(path + " is empty; expected " + expected);
-    }
-    return secret;
+    return TextFile.decode(line.toByteArray()).lines().findFirst().orElse("");
   }
 
-  /** Returns UTF-16 if the bytes start with its byte order mark. */
-  static Charset encoding(byte[] bytes, Charset otherwise) {
-    boolean marked =
-        bytes.length > 1
-            && (bytes[0] == (byte) 0xfe && bytes[1] == (byte) 0xff
-                || bytes[0] == (byte) 0xff && bytes[1] == (byte) 0xfe);
-    return marked ? StandardCharsets.UTF_16 : otherwise;
+  /**
+   * Returns the bearer token in a file, which must be valid in an HTTP header.
+   *
+   * @throws FileSystemException if the file is missing, or contains anything else
+   */
+  public static String token(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+      String token = bytes.length > BYTES_MAX ? "" : TextFile.decode(bytes).strip();
+      if (!token.matches("[!-~]+")) {
+        throw unusable(
+            file, "it must contain only a token: at most 16 KiB of ASCII, without spaces");
+      }
+      return token;
+    } catch (CharConversionException notText) {
+      throw unusable(file, notText.getMessage());
+    }
+  }
+
+  private static FileSystemException unusable(Path file, String reason) {
+    return new FileSystemException(file.toString(), null, reason);
   }
 }

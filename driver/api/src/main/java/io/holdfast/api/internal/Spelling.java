@@ -1,6 +1,5 @@
-package io.holdfast.server.input;
+package io.holdfast.api.internal;
 
-import io.holdfast.formats.text.WorkMeter;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 
 /** Finds the word that a misspelled one stands for. */
 public final class Spelling {
@@ -24,8 +24,15 @@ public final class Spelling {
 
   private final Map<String, Integer> positions = new HashMap<>();
 
-  /** Indexes the words, so that a search visits only those that start similarly. Immutable. */
-  public Spelling(Collection<String> words) {
+  private final LongConsumer meter;
+
+  /**
+   * Indexes the words, so that a search visits only those that start similarly. Immutable.
+   *
+   * @param meter receives the CPU cost of searches in steps, and may throw to abort one
+   */
+  public Spelling(Collection<String> words, LongConsumer meter) {
+    this.meter = meter;
     words.forEach(word -> positions.putIfAbsent(word, positions.size()));
     sorted = positions.keySet().stream().sorted().toArray(String[]::new);
   }
@@ -35,7 +42,7 @@ public final class Spelling {
    * all need more than {@code distanceMax}. This indexes the words for one search only.
    */
   public static Optional<String> nearest(String name, Collection<String> words, int distanceMax) {
-    return new Spelling(words).nearest(name, distanceMax);
+    return new Spelling(words, steps -> {}).nearest(name, distanceMax);
   }
 
   /**
@@ -84,7 +91,7 @@ public final class Spelling {
      * remain.
      */
     void visit(int from, int to, int depth, int at, int edits) {
-      WorkMeter.spend(STEPS_PER_VISIT);
+      meter.accept(STEPS_PER_VISIT);
       if (from == to || at > name.length()) {
         return;
       }

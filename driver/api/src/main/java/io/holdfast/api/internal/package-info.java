@@ -1,5 +1,6 @@
 /**
- * Differences between operating systems; not public API. The driver and the store both need them,
- * and have only this artifact in common.
+ * What the driver and the server both need, which have only this artifact in common: differences
+ * between operating systems, the decoding of users' files, and suggestions for typos. It is not
+ * public API, and runs on the caller's thread.
  */
 package io.holdfast.api.internal;

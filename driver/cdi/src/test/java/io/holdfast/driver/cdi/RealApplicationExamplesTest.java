@@ -26,10 +26,8 @@ class RealApplicationExamplesTest {
     @Inject Connection connection;
 
     String pay() {
-      // example
       connection.put("orders/7", "paid");
       Optional<KeyValue> order = connection.get("orders/7");
-      // end
       return order.orElseThrow().value().asUtf8();
     }
   }

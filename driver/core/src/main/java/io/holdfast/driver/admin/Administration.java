@@ -1,7 +1,6 @@
 package io.holdfast.driver.admin;
 
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.rollout.Alerts;
 import io.holdfast.driver.rollout.Rollouts;
@@ -48,73 +47,24 @@ public interface Administration {
   /** Returns the API for roles and permissions. */
   Roles roles();
 
-  /**
-   * Returns the API for tenants and their quotas.
-   *
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
-   */
-  default Tenants tenants() {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support tenants");
-  }
+  /** Returns the API for tenants and their quotas. */
+  Tenants tenants();
 
-  /**
-   * Returns the API for encryption at rest.
-   *
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
-   */
-  default Encryption encryption() {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support encryption at rest");
-  }
+  /** Returns the API for encryption at rest. */
+  Encryption encryption();
 
-  /**
-   * Returns the API for the schemas that writes are checked against.
-   *
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
-   */
-  default Schemas schemas() {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support schemas");
-  }
+  /** Returns the API for the schemas that writes are checked against. */
+  Schemas schemas();
 
-  /**
-   * Returns the API for drafts, staged rollouts and approval rules.
-   *
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
-   */
-  default Rollouts rollouts() {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support rollouts");
-  }
+  /** Returns the API for drafts, staged rollouts and approval rules. */
+  Rollouts rollouts();
 
-  /**
-   * Returns the API for the firing alerts that block rollouts.
-   *
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
-   */
-  default Alerts alerts() {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support alerts");
-  }
+  /** Returns the API for the firing alerts that block rollouts. */
+  Alerts alerts();
 
-  /**
-   * Returns the API for the history of applications.
-   *
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
-   */
-  default History history() {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support application history");
-  }
+  /** Returns the API for the history of applications. */
+  History history();
 
-  /**
-   * Returns the API for previews of changes.
-   *
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
-   */
-  default Previews previews() {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support previews");
-  }
+  /** Returns the API for previews of changes. */
+  Previews previews();
 }

@@ -1,7 +1,6 @@
 package io.holdfast.driver.admin;
 
 import io.holdfast.driver.rollout.Deadline;
-import io.holdfast.driver.shared.internal.ExtendedList;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,34 +11,15 @@ import java.util.Optional;
  *     highest priority first
  * @param unreadableLayers the key prefixes that are omitted because the user may not read them
  * @param versions the IDs of the schemas in effect
+ * @param deadlines when the pending temporary changes to the application's keys will be undone
  */
 public record ApplicationProperties(
     long revision,
     List<String> layers,
     List<String> unreadableLayers,
     List<String> versions,
-    List<Property> properties) {
-
-  private record Pending(List<Deadline> deadlines) {}
-
-  /**
-   * Creates the effective properties together with the {@link #deadlines} at which temporary
-   * changes to them are undone.
-   */
-  public ApplicationProperties(
-      long revision,
-      List<String> layers,
-      List<String> unreadableLayers,
-      List<String> versions,
-      List<Property> properties,
-      List<Deadline> deadlines) {
-    this(
-        revision,
-        ExtendedList.of(layers, new Pending(List.copyOf(deadlines))),
-        unreadableLayers,
-        versions,
-        properties);
-  }
+    List<Property> properties,
+    List<Deadline> deadlines) {
 
   /**
    * A key in the store that gives a property a value.
@@ -78,19 +58,10 @@ public record ApplicationProperties(
   }
 
   public ApplicationProperties {
-    layers = ExtendedList.copyOf(layers);
+    layers = List.copyOf(layers);
     unreadableLayers = List.copyOf(unreadableLayers);
     versions = List.copyOf(versions);
     properties = List.copyOf(properties);
-  }
-
-  /**
-   * Returns the deadlines at which pending temporary changes to the application's keys will be
-   * undone automatically. They are not part of {@code equals}.
-   */
-  public List<Deadline> deadlines() {
-    return ExtendedList.extensionOf(layers, Pending.class)
-        .map(Pending::deadlines)
-        .orElse(List.of());
+    deadlines = List.copyOf(deadlines);
   }
 }

@@ -1,15 +1,12 @@
 package io.holdfast.driver.admin;
 
 import io.holdfast.driver.Bytes;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import java.util.List;
 
 /**
- * Manages encryption at rest. On etcd, and on Holdfast releases without this feature, every call
- * fails with state {@code 0A000}. Changes fail with {@code 55000} if the contacted member has no
- * encryption key, or another member lacks that key.
+ * Manages encryption at rest. On etcd, every call fails with state {@code 0A000}. Changes fail with
+ * {@code 55000} if the contacted member has no encryption key, or another member lacks that key.
  *
  * <p>Changes do not affect a stored value until it is written again.
  */
@@ -20,9 +17,7 @@ public interface Encryption {
   /**
    * Returns the parts of the encrypted ranges that the user may read. Needs no admin privileges.
    */
-  default List<KeyRange> readableRanges() {
-    return status().keys();
-  }
+  List<KeyRange> readableRanges();
 
   /** Encrypts new values under a prefix; an empty prefix matches every key. Idempotent. */
   void encrypt(Bytes prefix);
@@ -46,8 +41,5 @@ public interface Encryption {
    *
    * @param target the application's prefix, such as {@code config/shop/}
    */
-  default void rewriteSchemas(String target) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, "this implementation cannot rewrite schemas");
-  }
+  void rewriteSchemas(String target);
 }

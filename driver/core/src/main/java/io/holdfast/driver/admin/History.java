@@ -1,7 +1,5 @@
 package io.holdfast.driver.admin;
 
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
 import java.time.Instant;
@@ -9,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The history of applications: who changed which properties, when and why. etcd and earlier
- * releases have none: there, every method fails with state {@code 0A000}.
+ * The history of applications: who changed which properties, when and why. etcd has none: there,
+ * every method fails with state {@code 0A000}.
  *
  * <p>A request for a prefix that is not recorded, or for a revision that is no longer kept, fails
  * with state {@code 55000}.
@@ -112,10 +110,7 @@ public interface History {
    *
    * @param reveal whether the plan includes the values of secrets; the writes always do
    */
-  default Rollback planUndo(Scope scope, long revision, boolean reveal) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " cannot undo a single revision");
-  }
+  Rollback planUndo(Scope scope, long revision, boolean reveal);
 
   /** Like {@link #purge(String, String, boolean)} with a compaction, but returns no report. */
   void purge(String prefix, String application);
@@ -129,10 +124,7 @@ public interface History {
    * @param prefix the key prefix under which applications are stored, such as {@code config/}
    * @param keepRevisions true to skip the compaction, which keeps the earlier versions of the keys
    */
-  default Purged purge(String prefix, String application, boolean keepRevisions) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not report on a purge");
-  }
+  Purged purge(String prefix, String application, boolean keepRevisions);
 
   /**
    * Starts recording the history of the applications under an additional prefix. Requires root.

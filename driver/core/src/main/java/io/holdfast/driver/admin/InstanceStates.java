@@ -34,7 +34,7 @@ public record InstanceStates(
    * @param state {@code applied}, {@code startup}, {@code build-time}, {@code overridden}, {@code
    *     rejected}, {@code unread}, {@code unchanged}, {@code pending} or {@code received}
    * @param detail the source or the code that causes the state, or the reason; may be empty
-   * @param instances their names
+   * @param instances their names; empty for an earlier rejection that no running instance reports
    */
   public record State(String state, String detail, List<String> instances) {
     /** Copies the list. */

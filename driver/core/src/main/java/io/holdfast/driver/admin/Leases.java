@@ -1,7 +1,5 @@
 package io.holdfast.driver.admin;
 
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,11 +30,6 @@ public interface Leases {
    * Renews any client's lease once.
    *
    * @return the new time to live; empty if the lease does not exist
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
    */
-  default Optional<Duration> renew(long id) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED,
-        getClass().getName() + " does not support renewing a lease by ID");
-  }
+  Optional<Duration> renew(long id);
 }

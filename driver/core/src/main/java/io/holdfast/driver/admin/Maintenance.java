@@ -1,6 +1,5 @@
 package io.holdfast.driver.admin;
 
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,13 +42,9 @@ public interface Maintenance {
    *
    * <p>Waits without a timeout, like {@link #defragment}. Idempotent.
    *
-   * @throws HoldfastException with state {@code 0A000} if the driver or the member does not support
-   *     this
+   * @throws HoldfastException with state {@code 0A000} on etcd
    */
-  default Erasure erase(String endpoint) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " does not support erasing");
-  }
+  Erasure erase(String endpoint);
 
   /**
    * Writes a snapshot of one member's entire store to {@code target}, which stays open. The
@@ -83,12 +78,6 @@ public interface Maintenance {
   /**
    * Compacts history below {@code revision}, like {@link io.holdfast.driver.Connection#compact},
    * and waits until the responding member has physically removed the records.
-   *
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
    */
-  default void compact(long revision) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED,
-        getClass().getName() + " does not support waiting for a compaction");
-  }
+  void compact(long revision);
 }

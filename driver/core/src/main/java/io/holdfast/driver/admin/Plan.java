@@ -1,6 +1,5 @@
 package io.holdfast.driver.admin;
 
-import io.holdfast.driver.shared.internal.ExtendedList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,24 +54,13 @@ public record Plan(
    * The property changes that an application sees with one list of active profiles, sorted by name.
    *
    * @param profiles later ones take precedence; empty if none is active
+   * @param flags the changed feature flags, by the name of the property that defines them. Masked
+   *     secrets are omitted. A property's list is empty if only its formatting changes
    */
-  public record Profile(List<String> profiles, List<Change> changes) {
-    private record Flags(Map<String, List<FlagChange>> byProperty) {}
-
-    /** Creates an instance that also has feature flag changes; see {@link #flags}. */
-    public Profile(
-        List<String> profiles, List<Change> changes, Map<String, List<FlagChange>> flags) {
-      this(
-          profiles,
-          flags.isEmpty() ? changes : ExtendedList.of(changes, new Flags(Map.copyOf(flags))));
-    }
-
-    /**
-     * Returns the changed feature flags, by the name of the property that defines them. Masked
-     * secrets are omitted. A property's list is empty if only its formatting changes.
-     */
-    public Map<String, List<FlagChange>> flags() {
-      return ExtendedList.extensionOf(changes, Flags.class).map(Flags::byProperty).orElse(Map.of());
+  public record Profile(
+      List<String> profiles, List<Change> changes, Map<String, List<FlagChange>> flags) {
+    public Profile {
+      flags = Map.copyOf(flags);
     }
   }
 
@@ -111,8 +99,11 @@ public record Plan(
   /**
    * The value of a property before or after a change.
    *
-   * @param value unexpanded; empty for a secret that is not revealed
+   * @param value unexpanded; empty for a secret that is not revealed, and for large feature flag
+   *     definitions, whose changes are in {@link Profile#flags}
    * @param expanded with references expanded; empty if that changes nothing
+   * @param key empty, like the layer, for a value from the application's own files or code that a
+   *     new property replaces; {@code value} is then empty if the store does not know it
    */
   public record Value(
       Optional<String> value, Optional<String> expanded, String key, String layer) {}

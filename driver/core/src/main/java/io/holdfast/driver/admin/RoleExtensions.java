@@ -3,11 +3,7 @@ package io.holdfast.driver.admin;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Manages role inheritance and privileges. On etcd, and on Holdfast releases without this feature,
- * every call fails with state {@code 0A000}. While only some members support it, changes fail with
- * {@code 55000}.
- */
+/** Manages role inheritance and privileges. On etcd, every call fails with state {@code 0A000}. */
 public interface RoleExtensions {
   /**
    * Returns a role's included roles, privileges and guest status; empty if the role does not exist.

@@ -1,7 +1,5 @@
 package io.holdfast.driver.admin;
 
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import java.util.List;
 import java.util.Optional;
@@ -35,13 +33,6 @@ public interface Roles {
    */
   void revokePermission(String name, KeyRange range);
 
-  /**
-   * Returns the API for role inheritance and privileges, which etcd does not have.
-   *
-   * @throws HoldfastException with state {@code 0A000} if the driver does not support this
-   */
-  default RoleExtensions extensions() {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, getClass().getName() + " supports only etcd's role operations");
-  }
+  /** Returns the API for role inheritance and privileges, which etcd does not have. */
+  RoleExtensions extensions();
 }

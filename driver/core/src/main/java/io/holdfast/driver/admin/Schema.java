@@ -33,30 +33,4 @@ public record Schema(
     profiles = List.copyOf(profiles);
     unchecked = List.copyOf(unchecked);
   }
-
-  /** Creates a schema with an empty {@code unchecked} list. */
-  public Schema(
-      String target,
-      String id,
-      String version,
-      List<String> profiles,
-      int running,
-      boolean active,
-      Schemas.Mode mode,
-      long modRevision,
-      Optional<String> problem,
-      Optional<Bytes> document) {
-    this(
-        target,
-        id,
-        version,
-        profiles,
-        running,
-        active,
-        mode,
-        modRevision,
-        problem,
-        document,
-        List.of());
-  }
 }

@@ -1,8 +1,6 @@
 package io.holdfast.driver.admin;
 
 import io.holdfast.driver.Bytes;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.rollout.KeyChange;
 import java.time.Duration;
@@ -10,8 +8,7 @@ import java.util.List;
 
 /**
  * The schemas that the store checks writes against. A write that violates one fails with state
- * {@code 23514}. On etcd, and on an earlier release of Holdfast, every call fails with {@code
- * 0A000}.
+ * {@code 23514}. On etcd, every call fails with {@code 0A000}.
  *
  * <p>A target that ends with a slash is a prefix; any other is one key. A change needs write
  * permission on {@code holdfast/schemas/} followed by the target.
@@ -74,9 +71,7 @@ public interface Schemas {
    * Returns the dialect, Spring or SmallRye, of up to 1,000 applications, in the order given. A
    * target is an application's key prefix, such as {@code config/shop/}.
    */
-  default List<ApplicationDialect> dialects(List<String> targets) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no dialects");
-  }
+  List<ApplicationDialect> dialects(List<String> targets);
 
   /**
    * Stores a JSON Schema, or the schema file that an application wrote. Idempotent.
@@ -97,17 +92,13 @@ public interface Schemas {
    *
    * @return the violations by existing keys, which are left unchanged
    */
-  default List<SchemaFinding> setNext(String target, Version version, Duration ttl) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no versions");
-  }
+  List<SchemaFinding> setNext(String target, Version version, Duration ttl);
 
   /**
    * Checks whether a version of an application would start with the stored keys. Writes nothing,
    * and needs read permission on the keys of the application and its profiles.
    */
-  default Verdict check(String target, Version version) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no versions");
-  }
+  Verdict check(String target, Version version);
 
   /** Sets the enforcement mode of all schemas for a key or prefix. Idempotent. */
   void setMode(String target, Mode mode);
@@ -154,10 +145,8 @@ public interface Schemas {
    *
    * @param dialect {@code spring} or {@code smallrye}
    */
-  default ApplicationProperties properties(
-      String prefix, String application, List<String> profiles, boolean reveal, String dialect) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no dialects");
-  }
+  ApplicationProperties properties(
+      String prefix, String application, List<String> profiles, boolean reveal, String dialect);
 
   /**
    * Returns the effective properties of an application, for showing them to a user. Unless {@code
@@ -165,10 +154,8 @@ public interface Schemas {
    * also count as secrets, unless that was disabled with the command {@code holdfast encryption
    * unmask}.
    */
-  default ApplicationProperties propertiesToShow(
-      String prefix, String application, List<String> profiles, boolean reveal, String dialect) {
-    return properties(prefix, application, profiles, reveal, dialect);
-  }
+  ApplicationProperties propertiesToShow(
+      String prefix, String application, List<String> profiles, boolean reveal, String dialect);
 
   /**
    * Returns the effective properties of an application with references such as <code>${db.host}
@@ -177,15 +164,13 @@ public interface Schemas {
    *
    * @param toShow whether to mask like {@link #propertiesToShow}
    */
-  default ApplicationProperties expandedProperties(
+  ApplicationProperties expandedProperties(
       String prefix,
       String application,
       List<String> profiles,
       boolean reveal,
       String dialect,
-      boolean toShow) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation expands no values");
-  }
+      boolean toShow);
 
   /**
    * Returns the state of each property, such as applied or rejected, on the running instances that
@@ -193,10 +178,8 @@ public interface Schemas {
    *
    * @param dialect {@code spring} or {@code smallrye}; empty to let the store decide
    */
-  default InstanceStates instanceStates(
-      String prefix, String application, List<String> profiles, String dialect) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no instances");
-  }
+  InstanceStates instanceStates(
+      String prefix, String application, List<String> profiles, String dialect);
 
   /**
    * Returns how properties would change if the key changes were written in one revision. Writes
@@ -207,15 +190,11 @@ public interface Schemas {
   }
 
   /** Like {@link #plan}, for changes that are written in several revisions, in this order. */
-  default Plan planSteps(List<List<KeyChange>> steps, Plan.Options options) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no plans");
-  }
+  Plan planSteps(List<List<KeyChange>> steps, Plan.Options options);
 
   /**
    * Returns the layers (the key prefixes of applications and their profiles) under a prefix, such
    * as {@code config/orders,prod/}. Only layers with a key that the user may read are included.
    */
-  default List<String> layers(String prefix) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation lists no layers");
-  }
+  List<String> layers(String prefix);
 }

@@ -3,11 +3,7 @@ package io.holdfast.driver.admin;
 import io.holdfast.driver.Bytes;
 import java.util.List;
 
-/**
- * Manages tenants and their quotas. On etcd, and on Holdfast releases without this feature, every
- * call fails with state {@code 0A000}. While only some members support it, changes fail with {@code
- * 55000}.
- */
+/** Manages tenants and their quotas. On etcd, every call fails with state {@code 0A000}. */
 public interface Tenants {
   /** Returns the tenants, sorted by name. Users other than root see only those that they own. */
   List<TenantUse> list();
@@ -16,9 +12,7 @@ public interface Tenants {
    * Like {@link #list()}, but also includes the tenant that {@code key} belongs to, if the user may
    * write that key. For such a tenant, only the usage of keys and bytes is reported.
    */
-  default List<TenantUse> list(Bytes key) {
-    return list();
-  }
+  List<TenantUse> list(Bytes key);
 
   /**
    * Adds a tenant, or updates the one with the same name. Fails with state {@code 55000} if the

@@ -65,9 +65,9 @@ public final class Coordination implements AutoCloseable {
   }
 
   /**
-   * Returns whether this is dev mode with {@code holdfast.config.in-dev-mode=read-only}. Holdfast's
-   * integrations then neither register this instance for service discovery nor run scheduled jobs
-   * that need coordination. The application's own calls still write.
+   * Returns whether this is dev mode, without {@code holdfast.config.in-dev-mode=enabled}.
+   * Holdfast's integrations then neither register this instance for service discovery nor run
+   * scheduled jobs that need coordination. The application's own calls still write.
    */
   public boolean isReadOnly() {
     return readOnly;

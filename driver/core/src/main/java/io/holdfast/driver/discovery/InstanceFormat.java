@@ -1,17 +1,24 @@
 package io.holdfast.driver.discovery;
 
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.driver.shared.internal.JsonText;
+import java.io.IOException;
+import java.io.StringReader;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -74,39 +81,80 @@ final class InstanceFormat {
     } catch (CharacterCodingException malformed) {
       throw HoldfastException.invalidArgument("it is not UTF-8");
     }
-    Map<?, ?> members = object(Json.read(text), "it");
+    JsonReader json = new JsonReader(new StringReader(text));
+    try {
+      return read(json);
+    } catch (IOException | NumberFormatException malformed) {
+      // Gson's message advises programmers to parse leniently.
+      throw HoldfastException.invalidArgument("it is not valid JSON");
+    }
+  }
+
+  /** Uses only Gson's streaming reader, which gRPC already brings into the shaded jars. */
+  private static ServiceInstance read(JsonReader json) throws IOException {
+    String id = "";
+    String address = "";
+    int port = 0;
     Map<String, String> metadata = new LinkedHashMap<>();
-    if (members.containsKey("metadata")) {
-      object(members.get("metadata"), "its metadata")
-          .forEach(
-              (name, entry) ->
-                  metadata.put((String) name, text(entry, "metadata " + JsonText.of("" + name))));
+    Set<String> names = new HashSet<>();
+    for (beginObject(json, "it"); json.hasNext(); ) {
+      switch (uniqueName(json, names)) {
+        case "id" -> id = text(json, "id");
+        case "address" -> address = text(json, "address");
+        case "port" -> port = port(json);
+        case "metadata" -> readMetadata(json, metadata);
+        default -> json.skipValue();
+      }
     }
-    return new ServiceInstance(
-        text(members.get("id"), "id"),
-        text(members.get("address"), "address"),
-        port(members.get("port")),
-        metadata);
+    json.endObject();
+    if (json.peek() != JsonToken.END_DOCUMENT) {
+      throw new IOException("text after the object");
+    }
+    for (String required : List.of("id", "address", "port")) {
+      if (!names.contains(required)) {
+        throw HoldfastException.invalidArgument("its " + required + " is missing");
+      }
+    }
+    return new ServiceInstance(id, address, port, metadata);
   }
 
-  private static Map<?, ?> object(Object value, String what) {
-    if (value instanceof Map<?, ?> members) {
-      return members;
+  private static void readMetadata(JsonReader json, Map<String, String> metadata)
+      throws IOException {
+    Set<String> names = new HashSet<>();
+    for (beginObject(json, "its metadata"); json.hasNext(); ) {
+      String name = uniqueName(json, names);
+      metadata.put(name, text(json, "metadata " + JsonText.of(name)));
     }
-    throw HoldfastException.invalidArgument(what + " is not a JSON object");
+    json.endObject();
   }
 
-  private static String text(Object value, String name) {
-    if (value instanceof String text) {
-      return text;
+  private static void beginObject(JsonReader json, String what) throws IOException {
+    if (json.peek() != JsonToken.BEGIN_OBJECT) {
+      throw HoldfastException.invalidArgument(what + " is not a JSON object");
     }
-    throw HoldfastException.invalidArgument("its " + name + " is missing or not a string");
+    json.beginObject();
   }
 
-  private static int port(Object value) {
-    if (value instanceof Json.Word word && word.text().matches("[0-9]{1,9}")) {
-      return Integer.parseInt(word.text());
+  private static String uniqueName(JsonReader json, Set<String> earlier) throws IOException {
+    String name = json.nextName();
+    if (!earlier.add(name)) {
+      throw HoldfastException.invalidArgument("duplicate field " + JsonText.of(name));
     }
-    throw HoldfastException.invalidArgument("its port is missing or not an integer");
+    return name;
+  }
+
+  private static String text(JsonReader json, String name) throws IOException {
+    if (json.peek() != JsonToken.STRING) {
+      throw HoldfastException.invalidArgument("its " + name + " is not a string");
+    }
+    return json.nextString();
+  }
+
+  private static int port(JsonReader json) throws IOException {
+    String number = json.peek() == JsonToken.NUMBER ? json.nextString() : "";
+    if (!number.matches("[0-9]{1,9}")) {
+      throw HoldfastException.invalidArgument("its port is not an integer");
+    }
+    return Integer.parseInt(number);
   }
 }

@@ -191,6 +191,10 @@ final class Caller {
     }
   }
 
+  CredentialSecrets secrets() {
+    return new CredentialSecrets(settings, passwords);
+  }
+
   private CompletableFuture<Optional<String>> authenticate() {
     if (settings.user().isEmpty()) {
       return passwords.password().thenApply(Optional::of);

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /**
  * What the failures of the protocol mean: the one table that decides what is sent again, where, and
- * what the caller is told. {@code docs/java/driver-errors.md} shows it.
+ * what the caller is told. {@code docs/applications/driver.md} shows it.
  *
  * <p>Servers tell most failures apart by their text alone, and their codes differ between versions.
  * So the text decides; the code does only where no text is known.
@@ -228,6 +228,20 @@ enum Failure {
       Next.NEVER,
       "",
       Code.FAILED_PRECONDITION),
+  INVALID_AUTH_MANAGEMENT(
+      "etcdserver: invalid auth management",
+      ErrorState.INVALID_ARGUMENT,
+      Executed.NO,
+      Next.NEVER,
+      "",
+      Code.INVALID_ARGUMENT),
+  PASSWORD_TOO_LONG(
+      "bcrypt: password length exceeds",
+      ErrorState.INVALID_ARGUMENT,
+      Executed.NO,
+      Next.NEVER,
+      "",
+      Code.UNKNOWN),
 
   // The request itself.
   TOO_LARGE(
@@ -517,6 +531,7 @@ enum Failure {
       case USER_NOT_FOUND -> ErrorReason.USER_NOT_FOUND;
       case ROLE_NOT_FOUND -> ErrorReason.ROLE_NOT_FOUND;
       case ROOT_USER_REQUIRED -> ErrorReason.ROOT_USER_REQUIRED;
+      case INVALID_AUTH_MANAGEMENT -> ErrorReason.INVALID_AUTH_MANAGEMENT;
       case TOO_MANY_CONNECTIONS -> ErrorReason.TOO_MANY_CONNECTIONS;
       case TIMED_OUT, ANY_LATE -> ErrorReason.SLOW_RESPONSE;
       default -> ErrorReason.OTHER;

@@ -1,12 +1,12 @@
 package io.holdfast.driver.internal;
 
+import io.holdfast.api.internal.SecretFile;
 import io.holdfast.driver.CredentialsProvider;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.credential.PemFile;
-import io.holdfast.driver.internal.credential.SecretFile;
 import io.holdfast.driver.internal.settings.Settings;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import java.io.IOException;
@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,7 @@ final class PasswordSource {
 
   // Null unless the application provides the password.
   private final CredentialsProvider provider;
+  private volatile Optional<String> provided = Optional.empty();
   private Thread asking;
   private boolean closed;
 
@@ -81,6 +83,21 @@ final class PasswordSource {
     return answer;
   }
 
+  /**
+   * Returns the candidates for the user's password, and may block. A provider is asked only if it
+   * has not answered yet, because each call may be a request to a vault.
+   */
+  List<String> current() throws IOException {
+    if (given.isPresent()) {
+      return settings.passwords();
+    }
+    try {
+      return List.of(provider == null ? readFile() : provided.orElseGet(() -> password().join()));
+    } catch (CompletionException failed) {
+      throw new IOException(failed.getCause().getMessage(), failed);
+    }
+  }
+
   private void ask(CompletableFuture<String> answer) {
     try {
       String password =
@@ -88,6 +105,7 @@ final class PasswordSource {
       if (password == null) {
         throw refusal("returned no password", null);
       }
+      provided = Optional.of(password);
       answer.complete(password);
     } catch (HoldfastException known) {
       answer.completeExceptionally(known);
@@ -109,7 +127,7 @@ final class PasswordSource {
 
   private String readFile() throws IOException {
     Path file = settings.file(fileProperty()).orElseThrow();
-    return settings.user().isPresent() ? SecretFile.read(file) : SecretFile.readToken(file);
+    return settings.user().isPresent() ? SecretFile.password(file) : SecretFile.token(file);
   }
 
   private void guard(Thread thread, CompletableFuture<String> answer) {

@@ -27,6 +27,7 @@ import io.holdfast.driver.internal.settings.SrvLookup;
 import io.holdfast.driver.internal.thread.BlockingCalls;
 import io.holdfast.driver.internal.thread.DriverThreads;
 import io.holdfast.driver.internal.wire.Wire;
+import io.holdfast.driver.shared.internal.ConnectionSecrets;
 import io.holdfast.driver.shared.internal.KnownMembers;
 import io.holdfast.driver.shared.internal.OpenRecipes;
 import io.holdfast.driver.shared.internal.ServiceCache;
@@ -212,6 +213,9 @@ public final class StoreConnection implements Connection {
     }
     if (type == ServiceCache.class) {
       return type.cast(serviceCache);
+    }
+    if (type == ConnectionSecrets.class) {
+      return type.cast(caller.secrets());
     }
     if (type == KnownMembers.class) {
       return type.cast((KnownMembers) endpoints::resume);

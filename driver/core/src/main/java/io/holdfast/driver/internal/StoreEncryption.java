@@ -7,8 +7,6 @@ import io.holdfast.api.holdfastpb.EncryptionRewriteSchemasRequest;
 import io.holdfast.api.holdfastpb.EncryptionStatusRequest;
 import io.holdfast.api.holdfastpb.EncryptionStatusResponse;
 import io.holdfast.driver.Bytes;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Encryption;
 import io.holdfast.driver.admin.EncryptionStatus;
@@ -36,20 +34,11 @@ final class StoreEncryption implements Encryption {
 
   @Override
   public List<KeyRange> readableRanges() {
-    try {
-      return ranges(
-          calls.read(
-              "encryption.ranges",
-              EncryptionGrpc.getRangesMethod(),
-              EncryptionStatusRequest.getDefaultInstance()));
-    } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
-        throw failed;
-      }
-      // A server of an earlier release lacks this call. Read the encrypted ranges from the status
-      // instead, which needs admin privileges.
-      return status().keys();
-    }
+    return ranges(
+        calls.read(
+            "encryption.ranges",
+            EncryptionGrpc.getRangesMethod(),
+            EncryptionStatusRequest.getDefaultInstance()));
   }
 
   private static List<KeyRange> ranges(EncryptionStatusResponse status) {

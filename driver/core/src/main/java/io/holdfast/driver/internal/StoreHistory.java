@@ -2,7 +2,6 @@ package io.holdfast.driver.internal;
 
 import static io.holdfast.driver.internal.wire.RolloutMessages.unlessEmpty;
 
-import io.holdfast.api.holdfastpb.HistoryChangeResponse;
 import io.holdfast.api.holdfastpb.HistoryEntry;
 import io.holdfast.api.holdfastpb.HistoryGrpc;
 import io.holdfast.api.holdfastpb.HistoryListRequest;
@@ -14,7 +13,6 @@ import io.holdfast.api.holdfastpb.HistoryScope;
 import io.holdfast.api.holdfastpb.RollbackRequest;
 import io.holdfast.api.holdfastpb.RollbackResponse;
 import io.holdfast.api.holdfastpb.RollbackStep;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.History;
 import io.holdfast.driver.admin.Plan;
@@ -90,17 +88,7 @@ final class StoreHistory implements History {
             .setKeepLaterChanges(true)
             .setReveal(reveal)
             .build();
-    RollbackResponse found =
-        calls.read("history.planUndo", HistoryGrpc.getPlanRollbackMethod(), request);
-    // A server of an earlier release ignores the request's undo flag. It plans to restore the state
-    // at that revision, instead of undoing the revision's changes. Detect this by the undo flag of
-    // the response, which such a server does not set.
-    if (!found.getUndo()) {
-      throw new HoldfastException(
-          ErrorState.NOT_SUPPORTED,
-          "the member runs an earlier release, which cannot undo a single revision; upgrade it");
-    }
-    return rollback(found);
+    return rollback(calls.read("history.planUndo", HistoryGrpc.getPlanRollbackMethod(), request));
   }
 
   private static Rollback rollback(RollbackResponse found) {
@@ -140,15 +128,8 @@ final class StoreHistory implements History {
             .setApplication(application)
             .setKeepRevisions(keepRevisions)
             .build();
-    HistoryChangeResponse response =
-        calls.change("history.purge", HistoryGrpc.getPurgeMethod(), request);
-    if (!response.hasPurge()) {
-      String remaining =
-          "the member runs an earlier release, which leaves drafts, rollouts and the earlier"
-              + " versions of keys; upgrade it, and purge again";
-      return new Purged(0, 0, List.of(), List.of(remaining), List.of());
-    }
-    HistoryPurgeReport report = response.getPurge();
+    HistoryPurgeReport report =
+        calls.change("history.purge", HistoryGrpc.getPurgeMethod(), request).getPurge();
     return new Purged(
         report.getRemovedDrafts(),
         report.getCompactedRevision(),

@@ -102,8 +102,8 @@ final class StoreMaintenance implements Maintenance {
             endpoint,
             "maintenance.hash",
             member -> member.ask(MaintenanceGrpc.getHashKVMethod(), request));
-    // Older members do not report the revision that they hashed. Assume the requested one, or their
-    // current revision if the latest was requested.
+    // Older etcd servers do not report the revision that they hashed. Assume the requested one, or
+    // the current revision if the latest was requested.
     long hashed = found.getHashRevision();
     return new HistoryHash(
         found.getHash(),

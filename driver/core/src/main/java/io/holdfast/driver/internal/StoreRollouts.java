@@ -390,6 +390,8 @@ final class StoreRollouts implements Rollouts {
     return io.holdfast.api.holdfastpb.ApprovalRule.newBuilder()
         .setPrefix(rule.prefix())
         .setApproverRole(rule.approverRole().orElse(""))
+        .setApprovers(rule.approvers())
+        .setStages(rule.stages())
         .build();
   }
 
@@ -405,7 +407,10 @@ final class StoreRollouts implements Rollouts {
         .map(
             rule ->
                 new ApprovalRule(
-                    rule.getPrefix(), RolloutMessages.unlessEmpty(rule.getApproverRole())))
+                    rule.getPrefix(),
+                    RolloutMessages.unlessEmpty(rule.getApproverRole()),
+                    Math.max(1, rule.getApprovers()),
+                    rule.getStages()))
         .toList();
   }
 }

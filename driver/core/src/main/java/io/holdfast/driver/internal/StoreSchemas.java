@@ -21,7 +21,6 @@ import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Consistency;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.TxnRequest;
@@ -132,10 +131,6 @@ final class StoreSchemas implements Schemas {
   public List<ApplicationDialect> dialects(List<String> targets) {
     SchemaListRequest request = SchemaListRequest.newBuilder().addAllDialectsOf(targets).build();
     SchemaListResponse response = calls.read("schemas.list", SchemasGrpc.getListMethod(), request);
-    if (response.getDialectsCount() != targets.size()) {
-      throw new HoldfastException(
-          ErrorState.NOT_SUPPORTED, "the member lists no dialects; upgrade it");
-    }
     return response.getDialectsList().stream()
         .map(known -> new ApplicationDialect(known.getPublished(), known.getPresumed()))
         .toList();
@@ -295,10 +290,6 @@ final class StoreSchemas implements Schemas {
             "schemas.properties",
             SchemasGrpc.getPropertiesMethod(),
             request.setReveal(reveal).build());
-    if (request.getExpand() && !response.getExpanded()) {
-      throw new HoldfastException(
-          ErrorState.NOT_SUPPORTED, "the member expands no values; upgrade it");
-    }
     return new ApplicationProperties(
         response.getHeader().getRevision(),
         response.getLayersList(),

@@ -6,8 +6,6 @@ import io.holdfast.api.holdfastpb.StartReportRequest.Step;
 import io.holdfast.api.holdfastpb.StartReportResponse;
 import io.holdfast.api.holdfastpb.StartsGrpc;
 import io.holdfast.driver.Bytes;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.shared.internal.StartCalls;
 import java.util.ArrayList;
@@ -57,28 +55,6 @@ record StoreStarts(AdministrativeCalls calls, String namespace) implements Start
     send(request(attempt, allValues ? Step.CONFIRM : Step.SUPERSEDE).setRevision(revision));
   }
 
-  /**
-   * Detects whether the server has the History service, which purges values, by sending it an empty
-   * request. The method is named by a string, to avoid loading that service's classes.
-   */
-  @Override
-  public boolean canPurge() {
-    try {
-      calls.read(
-          "history.list",
-          StartsGrpc.getReportMethod().toBuilder()
-              .setFullMethodName("holdfastpb.History/List")
-              .build(),
-          StartReportRequest.getDefaultInstance());
-      return true;
-    } catch (HoldfastException refusal) {
-      if (refusal.isTransient()) {
-        throw refusal;
-      }
-      return refusal.errorState() != ErrorState.NOT_SUPPORTED;
-    }
-  }
-
   private StartReportRequest.Builder request(StartCalls.Attempt attempt, Step step) {
     return StartReportRequest.newBuilder()
         .setStep(step)
@@ -93,13 +69,6 @@ record StoreStarts(AdministrativeCalls calls, String namespace) implements Start
   }
 
   private StartReportResponse send(StartReportRequest.Builder request) {
-    StartReportResponse response =
-        calls.read("starts.report", StartsGrpc.getReportMethod(), request.build());
-    if (request.getSharedLayersCount() > 0 && !response.getKnowsSharedLayers()) {
-      throw new HoldfastException(
-          ErrorState.NOT_SUPPORTED,
-          "the member keeps no starts with named shared layers; upgrade all members");
-    }
-    return response;
+    return calls.read("starts.report", StartsGrpc.getReportMethod(), request.build());
   }
 }

@@ -4,8 +4,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The firing alerts that block staged rollouts. On etcd, and on an earlier release of Holdfast,
- * every call fails with state {@code 0A000}.
+ * The firing alerts that block staged rollouts. On etcd, every call fails with state {@code 0A000}.
  *
  * <p>The methods select alerts by a key prefix, the layer. An application's prefix, such as {@code
  * config/shop/}, selects all alerts of the application. A profile's prefix, such as {@code

@@ -3,8 +3,7 @@ package io.holdfast.driver.rollout;
 import java.time.Duration;
 
 /**
- * How a draft is published. A store of an earlier release refuses a plan with {@code restart} or
- * {@code requireTried}, with state {@code 0A000}.
+ * How a draft is published.
  *
  * @param stages the instances that get the change at each stage, such as {@code
  *     1,zone=a,50%@10m,100%}; empty to publish at once

@@ -1,11 +1,11 @@
 package io.holdfast.driver.rollout;
 
 import io.holdfast.driver.Bytes;
-import io.holdfast.driver.shared.internal.ExtendedList;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A draft and the state of its publication. Only {@link Rollouts#get} fills in the instances, their
@@ -16,6 +16,9 @@ import java.util.Optional;
  *     the change come first
  * @param instanceCount the number of application instances that read the changed keys
  * @param conflicts up to 100 keys that prevent the rollout from starting
+ * @param events only from {@link Rollouts#get}: what has happened to it, the oldest first
+ * @param actions only from {@link Rollouts#get}: what the user can do with it now, such as {@code
+ *     approve} or {@code abort}
  */
 public record Rollout(
     String name,
@@ -25,19 +28,30 @@ public record Rollout(
     List<Instance> instances,
     int instanceCount,
     List<Bytes> conflicts,
-    Findings findings) {
+    Findings findings,
+    Status status,
+    List<Event> events,
+    Set<String> actions) {
 
-  /** Creates a rollout without reports from its instances, that is with {@link Findings#NONE}. */
-  public Rollout(
-      String name,
-      State state,
-      Content draft,
-      Optional<Run> run,
-      List<Instance> instances,
-      int instanceCount,
-      List<Bytes> conflicts) {
-    this(name, state, draft, run, instances, instanceCount, conflicts, Findings.NONE);
-  }
+  /**
+   * The rollout's state for people. Only {@link Rollouts#get} and the lists include what the
+   * instances run.
+   *
+   * @param label a few words, such as {@code completed, temporary}
+   * @param summary one line, which changes only when the rollout progresses
+   * @param remarks further lines, such as the names of the instances that wait for a restart
+   * @param problems up to 10 changed properties that have not taken effect
+   */
+  public record Status(String label, String summary, List<String> remarks, List<String> problems) {}
+
+  /**
+   * Something that has happened to a draft.
+   *
+   * @param kind such as {@code approved} or {@code rolled-back}; a later release may add some
+   * @param user empty if it was automatic, or without authentication
+   * @param text for people, such as "paused by ann"
+   */
+  public record Event(String kind, Optional<String> user, Optional<Instant> time, String text) {}
 
   /** The lifecycle state of a rollout. */
   public enum State {
@@ -101,6 +115,7 @@ public record Rollout(
    * @param author empty without authentication
    * @param needsApproval whether it needs an approval before it can start
    * @param rejection present from a rejection until the next approval
+   * @param deadline when the changes are undone; empty unless they are temporary
    */
   public record Content(
       String id,
@@ -112,65 +127,8 @@ public record Rollout(
       List<String> layers,
       Optional<String> approver,
       boolean needsApproval,
-      Optional<Rejection> rejection) {
-    /**
-     * Creates the metadata of a draft that may be temporary, with the {@link #deadline} at which
-     * its changes are undone.
-     */
-    public Content(
-        String id,
-        String target,
-        String message,
-        Optional<String> author,
-        Instant created,
-        int keys,
-        List<String> layers,
-        Optional<String> approver,
-        boolean needsApproval,
-        Optional<Rejection> rejection,
-        Optional<Deadline> deadline) {
-      this(
-          id,
-          target,
-          message,
-          author,
-          created,
-          keys,
-          deadline.map(one -> ExtendedList.of(layers, one)).orElse(layers),
-          approver,
-          needsApproval,
-          rejection);
-    }
-
-    /** Creates the metadata of a draft that has not been rejected. */
-    public Content(
-        String id,
-        String target,
-        String message,
-        Optional<String> author,
-        Instant created,
-        int keys,
-        List<String> layers,
-        Optional<String> approver,
-        boolean needsApproval) {
-      this(
-          id,
-          target,
-          message,
-          author,
-          created,
-          keys,
-          layers,
-          approver,
-          needsApproval,
-          Optional.empty());
-    }
-
-    /** Returns the deadline of a temporary change. It is not part of {@code equals}. */
-    public Optional<Deadline> deadline() {
-      return ExtendedList.extensionOf(layers, Deadline.class);
-    }
-  }
+      Optional<Rejection> rejection,
+      Optional<Deadline> deadline) {}
 
   /** Who has rejected a draft, why and when. */
   public record Rejection(String user, String message, Instant time) {}
@@ -195,6 +153,7 @@ public record Rollout(
    * @param baked for how long the instances of the current stage have been observed
    * @param chosen the number of instances that the stages have selected so far
    * @param reason why it was rolled back, or who promoted it early
+   * @param approvalSkipped who has started or promoted the rollout without a required approval
    */
   public record Run(
       List<Stage> stages,
@@ -207,70 +166,14 @@ public record Rollout(
       Optional<Instant> ended,
       Optional<String> reason,
       boolean restart,
-      boolean requireTried) {
-    /**
-     * Creates the record of a publication that may have skipped a required approval; see {@link
-     * #approvalSkipped}.
-     */
-    public Run(
-        List<Stage> stages,
-        int stage,
-        Phase phase,
-        Duration baked,
-        int chosen,
-        Optional<String> startedBy,
-        Instant started,
-        Optional<Instant> ended,
-        Optional<String> reason,
-        boolean restart,
-        boolean requireTried,
-        Optional<Skip> approvalSkipped) {
-      this(
-          approvalSkipped.map(one -> ExtendedList.of(stages, one)).orElse(stages),
-          stage,
-          phase,
-          baked,
-          chosen,
-          startedBy,
-          started,
-          ended,
-          reason,
-          restart,
-          requireTried);
-    }
-
-    /**
-     * Creates the record of a publication with {@code restart} and {@code requireTried} set to
-     * false.
-     */
-    public Run(
-        List<Stage> stages,
-        int stage,
-        Phase phase,
-        Duration baked,
-        int chosen,
-        Optional<String> startedBy,
-        Instant started,
-        Optional<Instant> ended,
-        Optional<String> reason) {
-      this(stages, stage, phase, baked, chosen, startedBy, started, ended, reason, false, false);
-    }
-
-    /**
-     * Returns who has started or promoted the rollout without a required approval. It is not part
-     * of {@code equals}.
-     */
-    public Optional<Skip> approvalSkipped() {
-      return ExtendedList.extensionOf(stages, Skip.class);
-    }
-  }
+      boolean requireTried,
+      Optional<Skip> approvalSkipped) {}
 
   /**
    * Summarizes how a rollout's change has affected the application instances that were selected to
    * receive it, according to their status reports. While the rollout is in progress, only {@link
    * Rollouts#get} fills this in. To see property names, the user needs read permission for the
-   * changed keys, and also for the instances' reports or configuration. Only the record components
-   * are part of {@code equals}.
+   * changed keys, and also for the instances' reports or configuration.
    *
    * @param waitingFor a human-readable description of what the rollout waits for while it is in
    *     progress or still restarts instances, such as "a report from shop-1"
@@ -280,10 +183,17 @@ public record Rollout(
    * @param unread the changed properties that no selected instance has read
    * @param withoutEvidence the selected instances whose library does not report how it uses
    *     properties
-   * @param stillRunning only from {@link Rollouts#get}: the instances that started with the change
-   *     and still run, although it was rolled back
+   * @param stillRunning the instances that started with the change and still run, although it was
+   *     rolled back
    * @param restartCandidates only from {@link Rollouts#get}, while a stage waits for another
    *     instance to start: the instances that match the stage and run without the change
+   * @param awaitingRestart the instances that get a completed rollout's values only when they
+   *     restart
+   * @param restarting whether the rollout has ended, but the cluster's leader is still restarting
+   *     application instances for it
+   * @param unconfirmed how many instances have not reported yet that they have applied a completed
+   *     rollout
+   * @param revertedBy the name of the later rollout that has reverted this one
    */
   public record Findings(
       Optional<String> waitingFor,
@@ -291,92 +201,24 @@ public record Rollout(
       Names unread,
       Names withoutEvidence,
       Names stillRunning,
-      Names restartCandidates) {
-    private record AfterEnd(
-        Names awaitingRestart, boolean restarting, int unconfirmed, Optional<String> revertedBy) {}
-
-    /**
-     * The findings when no instance has reported on a change, as for a draft. A store of an earlier
-     * release always returns these.
-     */
+      Names restartCandidates,
+      Names awaitingRestart,
+      boolean restarting,
+      int unconfirmed,
+      Optional<String> revertedBy) {
+    /** The findings when no instance has reported on a change, as for a draft. */
     public static final Findings NONE =
-        new Findings(Optional.empty(), List.of(), Names.NONE, Names.NONE, Names.NONE);
-
-    /**
-     * Creates findings that also have {@link #awaitingRestart}, {@link #restarting}, {@link
-     * #unconfirmed} and {@link #revertedBy}.
-     */
-    public Findings(
-        Optional<String> waitingFor,
-        List<Evidence> evidence,
-        Names unread,
-        Names withoutEvidence,
-        Names stillRunning,
-        Names restartCandidates,
-        Names awaitingRestart,
-        boolean restarting,
-        int unconfirmed,
-        Optional<String> revertedBy) {
-      this(
-          waitingFor,
-          ExtendedList.of(
-              evidence, new AfterEnd(awaitingRestart, restarting, unconfirmed, revertedBy)),
-          unread,
-          withoutEvidence,
-          stillRunning,
-          restartCandidates);
-    }
-
-    /**
-     * Creates findings with an empty {@code restartCandidates}, the instances that could be
-     * restarted to receive the change.
-     */
-    public Findings(
-        Optional<String> waitingFor,
-        List<Evidence> evidence,
-        Names unread,
-        Names withoutEvidence,
-        Names stillRunning) {
-      this(waitingFor, evidence, unread, withoutEvidence, stillRunning, Names.NONE);
-    }
-
-    /**
-     * Returns the instances that get a completed rollout's values only when they restart. If {@link
-     * Rollouts#list} returns several rollouts of one application and profile, each of the older
-     * ones names only the instances that still lack that rollout's own changes.
-     */
-    public Names awaitingRestart() {
-      return afterEnd().awaitingRestart();
-    }
-
-    /**
-     * Returns whether the rollout has ended, but the cluster's leader is still restarting
-     * application instances for it.
-     */
-    public boolean restarting() {
-      return afterEnd().restarting();
-    }
-
-    /**
-     * Returns how many instances have not reported yet that they have applied a completed rollout.
-     * Only {@link Rollouts#get} counts them.
-     */
-    public int unconfirmed() {
-      return afterEnd().unconfirmed();
-    }
-
-    /**
-     * Returns the name of the later rollout that has reverted this one. Only {@link Rollouts#get}
-     * fills it in.
-     */
-    public Optional<String> revertedBy() {
-      return afterEnd().revertedBy();
-    }
-
-    private AfterEnd afterEnd() {
-      return ExtendedList.extensionOf(evidence, AfterEnd.class)
-          .orElseGet(() -> new AfterEnd(Names.NONE, false, 0, Optional.empty()));
-    }
+        new Findings(
+            Optional.empty(),
+            List.of(),
+            Names.NONE,
+            Names.NONE,
+            Names.NONE,
+            Names.NONE,
+            Names.NONE,
+            false,
+            0,
+            Optional.empty());
   }
 
   /**
@@ -401,7 +243,8 @@ public record Rollout(
    *
    * @param labels its labels, each as {@code name=value}
    * @param id changes each time the instance starts; empty if the instance takes no part in
-   *     rollouts, or if the store runs an earlier release
+   *     rollouts
+   * @param label what it runs, in the server's words, such as {@code restart required}
    */
   public record Instance(
       String name,
@@ -410,16 +253,6 @@ public record Rollout(
       long revision,
       Health health,
       Optional<String> failure,
-      Optional<String> id) {
-    /** Creates an instance without an ID. */
-    public Instance(
-        String name,
-        String application,
-        List<String> labels,
-        long revision,
-        Health health,
-        Optional<String> failure) {
-      this(name, application, labels, revision, health, failure, Optional.empty());
-    }
-  }
+      Optional<String> id,
+      String label) {}
 }

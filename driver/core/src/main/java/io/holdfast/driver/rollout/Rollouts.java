@@ -1,8 +1,6 @@
 package io.holdfast.driver.rollout;
 
 import io.holdfast.driver.Bytes;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Plan.Options;
 import java.time.Duration;
 import java.util.List;
@@ -77,22 +75,17 @@ public interface Rollouts {
   Rollout create(Draft draft);
 
   /**
-   * Stores a draft whose changes the store undoes some time after their publication. A member of an
-   * earlier release refuses it.
+   * Stores a draft whose changes the store undoes some time after their publication.
    *
    * @param duration from one second to 30 days
    */
-  default Rollout createTemporary(Draft draft, Duration duration) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no deadlines");
-  }
+  Rollout createTemporary(Draft draft, Duration duration);
 
   /**
    * Makes a published temporary change permanent. If an approval rule covers it, the first call
    * only requests that, and an approver must call this method too.
    */
-  default Rollout cancelDeadline(String name) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no deadlines");
-  }
+  Rollout cancelDeadline(String name);
 
   /** Returns a rollout with its instances and conflicts; empty if it does not exist. */
   Optional<Rollout> get(String name);
@@ -106,12 +99,9 @@ public interface Rollouts {
 
   /**
    * Like {@link #list}, but also includes rollouts that affect this application without targeting
-   * it, such as those of keys that all applications share. A member of an earlier release omits
-   * those.
+   * it, such as those of keys that all applications share.
    */
-  default List<Rollout> listReaching(String target) {
-    return list(target);
-  }
+  List<Rollout> listReaching(String target);
 
   /** Returns the changes of a draft; {@code reveal} includes the values of secrets. */
   List<KeyDiff> diff(String name, boolean reveal);
@@ -121,9 +111,7 @@ public interface Rollouts {
    * completed rollout, returns how it did change them. A key prefix set with {@link
    * Options#withPrefix} is ignored.
    */
-  default io.holdfast.driver.admin.Plan plan(String name, Options options) {
-    throw new HoldfastException(ErrorState.NOT_SUPPORTED, "this implementation has no plans");
-  }
+  io.holdfast.driver.admin.Plan plan(String name, Options options);
 
   /**
    * Approves another user's draft. {@code draftId} is the {@link Rollout.Content#id} that the
@@ -137,10 +125,7 @@ public interface Rollouts {
    *
    * @param draftId the ID that was reviewed; empty for any
    */
-  default Rollout reject(String name, String draftId, String message) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, "this implementation cannot reject drafts");
-  }
+  Rollout reject(String name, String draftId, String message);
 
   /** Deletes a draft, or a rollout that has ended. */
   void delete(String name);
@@ -154,15 +139,11 @@ public interface Rollouts {
   /**
    * Starts a staged rollout of a draft that application instances receive by restarting. Each stage
    * gives the change only to instances that start during it, as with {@link Plan#restart}. The
-   * cluster's leader restarts the instances that run with {@code holdfast.config.restart=exit}. A
-   * member of an earlier release restarts none.
+   * cluster's leader restarts the instances that run with {@code holdfast.config.restart=exit}.
    *
    * @param allowDowntime whether the last ready instance may be restarted too
    */
-  default Rollout startAndRestart(String name, Plan plan, boolean allowDowntime) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, "this implementation restarts no instances");
-  }
+  Rollout startAndRestart(String name, Plan plan, boolean allowDowntime);
 
   /**
    * Pauses a rollout: the current stage's timer stops, and no further stage starts. A failure of an
@@ -193,20 +174,11 @@ public interface Rollouts {
    */
   Rollout revert(String name, boolean force);
 
-  /**
-   * Like {@link #revert}, but restarts the instances even if the rollout had no restarts. A store
-   * of an earlier release only reverts.
-   */
-  default Rollout revertAndRestart(String name, boolean force) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, "this implementation restarts no instances");
-  }
+  /** Like {@link #revert}, but restarts the instances even if the rollout had no restarts. */
+  Rollout revertAndRestart(String name, boolean force);
 
   /** Like {@link #revert}, but restarts no instance. */
-  default Rollout revertWithoutRestarts(String name, boolean force) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, "this implementation restarts no instances");
-  }
+  Rollout revertWithoutRestarts(String name, boolean force);
 
   /**
    * Restarts the application instances that need a restart to get the stored values. The cluster's
@@ -218,10 +190,7 @@ public interface Rollouts {
    * @param allowDowntime whether the last ready instance may be restarted too
    * @return a rollout that shows the progress of the restarts; empty if no instance needs one
    */
-  default Optional<Rollout> restart(String layer, Duration startTimeout, boolean allowDowntime) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, "this implementation restarts no instances");
-  }
+  Optional<Rollout> restart(String layer, Duration startTimeout, boolean allowDowntime);
 
   /**
    * Returns the changes of the draft with this ID. An application instance that a rollout has
@@ -239,10 +208,7 @@ public interface Rollouts {
    * instance counts as stopped. If the call fails, the instance may still have been selected: an
    * instance that then starts with the stored values must use another ID.
    */
-  default Joined join(Joining instance) {
-    throw new HoldfastException(
-        ErrorState.NOT_SUPPORTED, "this implementation has no rollouts for starting instances");
-  }
+  Joined join(Joining instance);
 
   /**
    * Adds or replaces an approval rule. Requires authentication to be enabled, and the role root.

@@ -86,7 +86,7 @@ class InstanceFormatTest {
 
   @Test
   void whatIsNotUsableIsRefusedWithItsKeyAndTheReason() {
-    assertRefused("", "character 1");
+    assertRefused("", "not valid JSON");
     assertRefused("[]", "not a JSON object");
     assertRefused("{\"id\":\"a1\"}", "address");
     assertRefused("{\"id\":\"a1\",\"address\":\"h\",\"port\":\"80\"}", "port");
@@ -96,15 +96,14 @@ class InstanceFormatTest {
     assertRefused("{\"id\":\"a1\",\"address\":\"\",\"port\":80}", "address");
     assertRefused("{\"id\":\"b2\",\"address\":\"h\",\"port\":80}", "does not match its key");
     assertRefused("{\"id\":\"a1\",\"id\":\"a1\"}", "duplicate field");
-    assertRefused("{\"id\":\"a1\",}", "a quoted name");
-    assertRefused("{\"id\":\"a1\"} x", "the end");
-    assertRefused("{\"id\":\"a1", "closing quotation mark");
-    assertRefused("{\"id\":\"a\n1\"}", "closing quotation mark");
-    assertRefused("{\"id\":\"\\x\"}", "escape");
-    assertRefused("{\"id\":\"\\u12", "escape");
-    assertRefused("{\"id\" \"a1\"}", "':'");
-    assertRefused("{\"id\":01}", "'}'");
-    assertRefused("[".repeat(100_000), "nested");
+    assertRefused("{\"id\":\"a1\",}", "not valid JSON");
+    assertRefused("{\"id\":\"a1\"} x", "not valid JSON");
+    assertRefused("{\"id\":\"a1", "not valid JSON");
+    assertRefused("{\"id\":\"\\x\"}", "not valid JSON");
+    assertRefused("{\"id\":\"\\u12", "not valid JSON");
+    assertRefused("{\"id\":\"\\uzzzz\"}", "not valid JSON");
+    assertRefused("{id:\"a1\"}", "not valid JSON");
+    assertRefused("{\"x\":" + "[".repeat(100_000), "not valid JSON");
     assertRefused(
         "{\"id\":\"a1\",\"address\":\"h\",\"port\":80,\"metadata\":{\"n\":1}}", "metadata \"n\"");
     Bytes latin1 = Bytes.of(new byte[] {'"', (byte) 0xe9, '"'});

@@ -11,6 +11,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.InvalidUrlException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -60,7 +61,11 @@ class CredentialsTest {
       member.token.incrementAndGet();
       HoldfastException refused = assertThrows(HoldfastException.class, () -> connection.get("a"));
       assertEquals("28000", refused.state());
-      Files.writeString(file, "second");
+      Files.writeString(file, "zwölf", StandardCharsets.ISO_8859_1);
+      String notText =
+          assertThrows(HoldfastException.class, () -> connection.get("a")).getMessage();
+      assertTrue(notText.contains("not UTF-8 at line 1; save it as UTF-8"), notText);
+      Files.writeString(file, "second\r\n", StandardCharsets.UTF_16);
       connection.get("a");
       assertEquals(2, member.ranges.get());
       Files.delete(file);

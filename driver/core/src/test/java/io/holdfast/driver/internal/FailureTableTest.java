@@ -17,9 +17,8 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.Failure.Executed;
 import io.holdfast.driver.internal.Failure.Next;
+import io.holdfast.driver.testing.SettingsPage;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,13 +35,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Goes through the table of {@link Failure} on the wire, and holds {@code
- * docs/java/driver-errors.md} to it. Run with {@code -Dholdfast.docs.update=true} to write the page
- * anew.
+ * docs/reference/settings.md} to it. Run with {@code -Dholdfast.docs.update=true} to regenerate the
+ * tables.
  */
 @Tag("unit")
 class FailureTableTest {
-  private static final Path PAGE = Path.of("..", "docs", "java/driver-errors.md");
-
   private FakeStore failing;
   private FakeStore sound;
 
@@ -206,71 +203,25 @@ class FailureTableTest {
 
   @Test
   void thePageShowsTheTable() throws IOException {
-    if (Boolean.getBoolean("holdfast.docs.update")) {
-      Files.writeString(PAGE, page());
-    }
-    assertEquals(
-        page(),
-        Files.readString(PAGE),
-        "docs/java/driver-errors.md is out of date; run this test with -Dholdfast.docs.update=true");
+    SettingsPage.assertShows(
+        Boolean.getBoolean("holdfast.docs.update"),
+        "error states",
+        "| State | Name | Transient | Description |\n|---|---|---|---|\n"
+            + Stream.of(ErrorState.values())
+                .map(FailureTableTest::row)
+                .collect(Collectors.joining()));
+    SettingsPage.assertShows(
+        Boolean.getBoolean("holdfast.docs.update"),
+        "server errors",
+        "| Server message | gRPC code | Write executed | Retry | State | Reason |\n"
+            + "|---|---|---|---|---|---|\n"
+            + Stream.of(Failure.values()).map(FailureTableTest::row).collect(Collectors.joining()));
   }
 
   private static ErrorState toldOfWrites(Failure failure) {
     return failure.executed() == Executed.PERHAPS && failure.state() == ErrorState.CONNECTION_LOST
         ? ErrorState.OUTCOME_UNKNOWN
         : failure.state();
-  }
-
-  private static String page() {
-    return """
-    # Driver errors
-
-    ## Error states
-
-    A failed request throws a `HoldfastException` with a five-character state, similar to a JDBC SQLState. `state()` returns the code, and
-    `errorState()` returns the enum constant. A transient error may succeed on a retry. Before you retry a write, check `outcomeUnknown()`,
-    which returns `true` if the write may already have been executed.
-
-    | State | Name | Transient | Description |
-    |---|---|---|---|
-    """
-        + Stream.of(ErrorState.values()).map(FailureTableTest::row).collect(Collectors.joining())
-        + """
-
-        Where one state has causes that need different handling, `reason()` returns an `ErrorReason`, such as `APPROVAL_REQUIRED` within
-        `PERMISSION_DENIED`. [Server errors](#server-errors) lists them. Do not match on messages, which may change. `summary()` returns
-        the message without the endpoints and without a prefix such as `etcdserver:`.
-
-        ## Automatic retries
-
-        The driver retries a request until `requestTimeout` expires, if a retry can succeed and is safe. Reads are always safe to retry. A write
-        is retried only if it was definitely not executed:
-
-        - It was never sent, because there was no connection. The driver tries the next endpoint.
-        - The server rejected it with an error that is marked "no" under *Write executed* below.
-
-        Any other write that may have been executed fails with `outcomeUnknown()`. Check whether it was applied before you repeat it. If a
-        request times out, the message lists each endpoint with its last error.
-
-        ## Server errors
-
-        This table applies to Holdfast and to etcd 3.4 to 3.7. The driver classifies errors by their message, because gRPC status codes differ
-        between versions, and uses the code only for unknown messages. *Failover* means that the driver tries the next endpoint and temporarily
-        avoids the one that failed. *State* is the error state if the request is not retried or all retries fail.
-        A watch of a valid range is retried after `watcher range is empty`, because etcd also gives that reason when it closes a stream.
-
-        | Server message | gRPC code | Write executed | Retry | State | Reason |
-        |---|---|---|---|---|---|
-        """
-        + Stream.of(Failure.values()).map(FailureTableTest::row).collect(Collectors.joining())
-        + """
-
-        ## Request size limits
-
-        The server rejects a request that is larger than its `--max-request-bytes`, or that has more operations or comparisons than its
-        `--max-txn-ops` (128 by default). If `inTransaction` writes anything, it adds one comparison for each range and each key that it has
-        read, including the keys returned by a range.
-        """;
   }
 
   private static String row(ErrorState state) {

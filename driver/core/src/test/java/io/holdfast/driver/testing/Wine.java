@@ -30,7 +30,7 @@ public final class Wine implements AutoCloseable {
   /** Creates the prefix. Without a Windows JDK, skips the test. */
   public static Wine in(Path directory) throws IOException {
     String jdk = System.getenv(JDK_VARIABLE);
-    assumeTrue(jdk != null, JDK_VARIABLE + " is not set; see docs/reference/platforms.md");
+    assumeTrue(jdk != null, JDK_VARIABLE + " is not set; see docs/reference/not-supported.md");
     Wine wine = new Wine(directory, Path.of(jdk));
     wine.run(List.of("wine", "winecfg", "-v", "win10"));
     return wine;

@@ -17,6 +17,7 @@ import io.holdfast.driver.internal.thread.DriverThreads;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.shared.internal.ClusterListener;
 import io.holdfast.formats.rollout.Assignment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,7 +69,9 @@ public final class GeneratedInstance {
     this.connection = transport.connect(url, properties);
     this.report = new GeneratedReport(connection, threads.timer(), layers);
     this.listener = listener;
-    connection.watchAll(layers.ranges(), new LayerListener());
+    List<KeyRange> ranges = new ArrayList<>(layers.ranges());
+    ranges.add(KeyRange.single(layers.listKey()));
+    connection.watchAll(ranges, new LayerListener());
   }
 
   /** Completes when an application would go on with its start. */

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** A generated instance sends a real member the same requests as the ConfigSource does. */
 @Tag("process")
+@Tag("member-operations")
 class SameCallsIT {
   private static final String PASSWORD = "a password for the test";
   private static final String LONG = "1m";
@@ -50,7 +51,7 @@ class SameCallsIT {
     Map<String, List<String>> real = callsOf(SameCallsIT::configSource);
     assertEquals(real, callsOf(SameCallsIT::generated));
     assertEquals(
-        5, real.get("start").stream().filter(call -> call.startsWith("Watch")).count(), "" + real);
+        6, real.get("start").stream().filter(call -> call.startsWith("Watch")).count(), "" + real);
     assertTrue(real.get("rollout").get(0).startsWith("Overlay"), "" + real);
   }
 
@@ -121,7 +122,7 @@ class SameCallsIT {
     calls.put("change", take(proxy));
 
     proxy.endStreams();
-    await(proxy, () -> count(proxy, "Range.*limit: 1000") == 5);
+    await(proxy, () -> count(proxy, "Range.*limit: 1000") == 6);
     calls.put("outage", take(proxy));
 
     Rollouts rollouts = Administration.of(root).rollouts();

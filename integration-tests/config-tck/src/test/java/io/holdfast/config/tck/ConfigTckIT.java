@@ -44,6 +44,7 @@ class ConfigTckIT {
     try (Cluster store = Cluster.start(Flavor.HOLDFAST, 1, directory)) {
       endpoint = store.endpoints();
       System.setProperty("holdfast.config.url", "etcd://" + endpoint);
+      System.setProperty("holdfast.config.in-tests", "enabled");
       System.setProperty("holdfast.config.application", "tck");
       System.setProperty("holdfast.config.startup-timeout", "1m");
       int before = Deployments.seen().size();

@@ -61,7 +61,6 @@ class RealAdministrationExamplesTest {
     ByteArrayOutputStream shown = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(shown, true, StandardCharsets.UTF_8);
     try (Connection connection = Drivers.connect(store.url() + PATIENTLY)) {
-      // example
       Administration administration = Administration.of(connection);
       for (Member member : administration.members().list()) {
         String endpoint = member.clientUrls().get(0);
@@ -69,7 +68,6 @@ class RealAdministrationExamplesTest {
         out.println(member.name() + (status.isLeader() ? " leads" : " follows"));
         administration.maintenance().snapshot(endpoint, folder.resolve(member.name() + ".db"));
       }
-      // end
     }
     assertEquals("m0 leads", shown.toString(StandardCharsets.UTF_8).strip());
     assertTrue(Files.size(folder.resolve("m0.db")) > 0);

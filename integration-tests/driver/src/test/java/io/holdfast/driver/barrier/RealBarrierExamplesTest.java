@@ -45,14 +45,12 @@ class RealBarrierExamplesTest {
   }
 
   private boolean together() throws Exception {
-    // example
     DoubleBarrier barrier = DoubleBarrier.of(connection, "import/2026-12", 4);
     try (Stay stay = barrier.enter(Duration.ofMinutes(5))) {
       loadMyPart();
       boolean complete = stay.leave(Duration.ofHours(1));
       return complete;
     }
-    // end
   }
 
   @Test

@@ -95,7 +95,7 @@ class RealCoordinationTest {
       Map<String, String> timeouts =
           Map.of("requestTimeout", "60s", "attemptTimeout", "60s", "connectTimeout", "60s");
       try (Connection own =
-          new SharedSettings(url, timeouts, "config/", "shop", List.of("prod"), false, false)
+          new SharedSettings(url, timeouts, "config/", "shop", List.of("prod"), false, false, "")
               .connectToOneMember()) {
         for (int round = 0; round < 4; round++) {
           Locks.of(own).lock("report").acquire().close();

@@ -72,7 +72,6 @@ class RealDataExamplesTest {
     StoreMap<String, Product> products =
         StoreMap.of(connection, "cached/", Codecs.text(), Codecs.json(Product.class));
     List<String> told = new ArrayList<>();
-    // example
     try (CachedMap<String, Product> cache = products.cached()) {
       cache.addListener(changes -> changes.forEach(change -> told.add(change.key())));
       long revision = products.put("ink", new Product("Ink", 450));
@@ -80,25 +79,21 @@ class RealDataExamplesTest {
         told.add(cache.get("ink").orElseThrow().value().name());
       }
     }
-    // end
     assertTrue(told.contains("Ink"));
   }
 
   @Test
   void numbers() {
-    // example
     Counter visits = Counter.of(connection, "visits");
     long sum = visits.add(1);
     IdSequence orders = IdSequence.of(connection, "order-numbers", 100);
     long order = orders.next();
-    // end
     assertEquals(1, sum);
     assertEquals(1, order);
   }
 
   @Test
   void queue() throws Exception {
-    // example
     StoreQueue<String> mails = StoreQueue.of(connection, "mails/", Codecs.text());
     mails.put("welcome");
     try (Lease lease = connection.lease(Duration.ofSeconds(10), (reason, deadline) -> {})) {
@@ -106,7 +101,6 @@ class RealDataExamplesTest {
       send(mail.value());
       mail.acknowledge();
     }
-    // end
     assertTrue(mails.poll().isEmpty());
   }
 
@@ -118,11 +112,9 @@ class RealDataExamplesTest {
   void publisher() {
     connection.put("logs/1", "started");
     RuledSubscriber<KeyValue> subscriber = RuledSubscriber.asking(10);
-    // example
     Flow.Publisher<KeyValue> logs =
         Publishers.range(connection, RangeRequest.of(KeyRange.prefix("logs/")));
     logs.subscribe(subscriber);
-    // end
     Threads.get(subscriber.end);
     assertEquals(List.of(connection.get("logs/1").orElseThrow()), List.copyOf(subscriber.items));
   }

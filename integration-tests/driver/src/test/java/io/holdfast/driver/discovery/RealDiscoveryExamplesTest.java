@@ -59,7 +59,6 @@ class RealDiscoveryExamplesTest {
   }
 
   private void callOne(Services services) throws InterruptedException {
-    // example
     ServiceList billing = services.list("billing");
     billing.awaitListing(Duration.ofSeconds(5));
     ServiceInstance instance = billing.leastRecentlyFailed().orElseThrow();
@@ -68,7 +67,6 @@ class RealDiscoveryExamplesTest {
     } catch (IOException unreachable) {
       billing.reportFailure(instance);
     }
-    // end
     billing.close();
   }
 }

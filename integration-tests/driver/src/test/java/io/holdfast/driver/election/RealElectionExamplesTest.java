@@ -61,7 +61,6 @@ class RealElectionExamplesTest {
   @Test
   void guard() throws Exception {
     Election election = Election.of(connection, "invoices/closing");
-    // example
     try (Term term = election.campaign("host-7")) {
       TxnRequest close =
           TxnRequest.when(term.guard()).then(PutRequest.of("invoices/closed-until", "2026-12-31"));
@@ -69,7 +68,6 @@ class RealElectionExamplesTest {
         throw new IllegalStateException("no longer the leader");
       }
     }
-    // end
     assertEquals(
         "2026-12-31", connection.get("invoices/closed-until").orElseThrow().value().asUtf8());
   }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.holdfast.api.etcdserverpb.ClusterGrpc;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.Member;
@@ -95,7 +97,7 @@ class RealChangingClusterTest {
                 }));
       }
       for (int move = 0; move < MOVES; move++) {
-        moveLeader();
+        insistOnMove();
         int before = written.get();
         while (written.get() < before + WRITES_BETWEEN) {
           assertTrue(writers.stream().noneMatch(CompletableFuture::isDone), "a writer gave up");
@@ -115,6 +117,20 @@ class RealChangingClusterTest {
       // What an etcd follower passes on to a leader that is just leaving is lost without a word.
       assertEquals(ErrorState.TIMED_OUT, failed.errorState(), failed.getMessage());
       assertTrue(failed.outcomeUnknown(), failed.getMessage());
+    }
+  }
+
+  /** A leader gives a transfer up if its successor does not catch up within an election timeout. */
+  private void insistOnMove() {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        moveLeader();
+        return;
+      } catch (StatusRuntimeException givenUp) {
+        if (attempt == 3 || givenUp.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+          throw givenUp;
+        }
+      }
     }
   }
 

@@ -47,12 +47,10 @@ class RealLockExamplesTest {
 
   @Test
   void report() throws Exception {
-    // example
     try (Locks locks = Locks.of(connection);
         Hold hold = locks.lock("reports/daily").acquire()) {
       writeReport();
     }
-    // end
     assertEquals(1, reports);
   }
 
@@ -90,7 +88,6 @@ class RealLockExamplesTest {
   @Test
   void existingCode() {
     Locks locks = Locks.of(connection);
-    // example
     Lock lock = locks.lock("reports/daily").asLock();
     lock.lock();
     try {
@@ -98,7 +95,6 @@ class RealLockExamplesTest {
     } finally {
       lock.unlock();
     }
-    // end
     assertEquals(1, reports);
     locks.close();
   }

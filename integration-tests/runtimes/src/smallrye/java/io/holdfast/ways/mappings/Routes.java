@@ -45,7 +45,7 @@ public class Routes implements Topic {
     String value();
   }
 
-  /** Keeps the mapping that it was created with. */
+  /** Keeps the mapping in a final field. */
   @Dependent
   public static class Keeper {
     private final ByConstructor mapping;

@@ -56,8 +56,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Brings the condition of each alert about, sees Prometheus fire it and the runbook's diagnosis
- * name the cause, and ends it by the runbook. docs/operations/alerts.md says how to run those
- * tagged soak.
+ * name the cause, and ends it by the runbook. docs/operate/monitor.md says how to run those tagged
+ * soak.
  */
 @Tag("process")
 @Tag("monitoring-and-frameworks")
@@ -140,7 +140,8 @@ class AlertDrillsIT {
   @Drill("HoldfastStartFallback")
   void anInstanceFallsBackToTheLastGoodStart() throws IOException {
     StartCalls starts = site.store().unwrap(StartCalls.class);
-    StartCalls.Attempt attempt = new StartCalls.Attempt("config/", "kiosk", List.of(), "1", 1);
+    StartCalls.Attempt attempt =
+        new StartCalls.Attempt("config/", "kiosk", List.of(), "1", 1, "", List.of());
     starts.begin(attempt, 0, false);
     starts.started(attempt);
     site.store().put("config/kiosk/workers", "many");

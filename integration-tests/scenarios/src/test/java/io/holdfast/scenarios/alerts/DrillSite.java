@@ -143,7 +143,7 @@ final class DrillSite {
     return authority.issue(name, "/CN=member", "IP:127.0.0.1", days);
   }
 
-  /** The shell of an operator on a member's machine, as docs/operations/alerts.md sets it up. */
+  /** The shell of an operator on a member's machine, as docs/operate/monitor.md sets it up. */
   Map<String, String> shellAt(MemberProcess member) {
     Map<String, String> variables = new HashMap<>(Flavor.HOLDFAST.environment());
     for (String flag : member.flags()) {

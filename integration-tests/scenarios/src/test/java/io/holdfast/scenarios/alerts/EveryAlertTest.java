@@ -32,7 +32,7 @@ class EveryAlertTest {
     ShippedRules rules = ShippedRules.read();
     List<Runbook> runbooks = rules.alerts().stream().map(Runbook::new).toList();
     assertEquals(runbooks.stream().map(Runbook::path).toList(), rules.runbooks());
-    String index = Files.readString(Flavor.launcher().resolveSibling("docs/operations/alerts.md"));
+    String index = Files.readString(Flavor.launcher().resolveSibling("docs/operate/monitor.md"));
     for (Runbook runbook : runbooks) {
       assertTrue(index.contains("(../alerts/" + runbook.alert() + ".md)"), runbook.alert());
       for (String heading : List.of("Meaning", "Impact", "Diagnosis", "Mitigation")) {

@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The text of {@code monitoring/alerts.yaml}. */
+/** The text of {@code src/main/monitoring/alerts.yaml}. */
 record ShippedRules(String text) {
   static ShippedRules read() throws IOException {
     return new ShippedRules(
-        Files.readString(Flavor.launcher().resolveSibling("monitoring/alerts.yaml")));
+        Files.readString(Flavor.launcher().resolveSibling("src/main/monitoring/alerts.yaml")));
   }
 
   List<String> alerts() {

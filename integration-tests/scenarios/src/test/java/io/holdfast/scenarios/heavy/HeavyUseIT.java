@@ -43,6 +43,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * </ul>
  */
 @Tag("process")
+@Tag("overload")
 @Isolated("it needs the processors and the disk for itself")
 class HeavyUseIT {
   private static final long QUOTA_BYTES = 64L << 30;

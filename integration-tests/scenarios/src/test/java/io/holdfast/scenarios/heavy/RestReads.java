@@ -41,7 +41,7 @@ final class RestReads {
     String prefix = turn.oneOf(List.of(large, large, Dataset.SMALL + "07/", Dataset.SMALL + "1"));
     String format = turn.oneOf(List.of("json", "yaml", "properties"));
     try (InputStream body =
-        turn.member().get("/api/v1/export?format=" + format + "&prefix=" + prefix)) {
+        turn.member().get("/api/v1/export?reveal=true&format=" + format + "&prefix=" + prefix)) {
       if (format.equals("json")) {
         JsonCheck.wellFormed(body);
       } else {

@@ -249,7 +249,7 @@ class ChartPresetIT {
 
   @Test
   void theValuesOfTheManualAndTheDrillAreAccepted(@TempDir Path directory) throws IOException {
-    String page = Files.readString(Installation.CHECKOUT.resolve("docs/operations/kubernetes.md"));
+    String page = Files.readString(Installation.CHECKOUT.resolve("docs/operate/kubernetes.md"));
     List<String> options = new ArrayList<>(List.of("--is-upgrade"));
     Matcher block = Pattern.compile("(?s)```yaml\n(?!apiVersion)(.*?)```").matcher(page);
     while (block.find()) {

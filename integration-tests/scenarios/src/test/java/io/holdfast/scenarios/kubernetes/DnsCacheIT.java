@@ -24,7 +24,7 @@ class DnsCacheIT {
 
   private static String secondsInEffect(String... javaOptions) throws Exception {
     Path probe = Path.of(Probe.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    Path server = Installation.CHECKOUT.resolve("server/target/quarkus-app/quarkus-run.jar");
+    Path server = Installation.CHECKOUT.resolve("server/app/target/quarkus-app/quarkus-run.jar");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(javaOptions));

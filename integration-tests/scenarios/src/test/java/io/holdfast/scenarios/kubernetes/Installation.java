@@ -101,7 +101,11 @@ final class Installation implements AutoCloseable {
       throws IOException {
     String tag = "build" + imagesByTag.size();
     Path copy = Files.createDirectories(directory.resolve(tag));
-    Path application = server.resolve("server/target/quarkus-app");
+    // The release, which an upgrade starts from, was built in another folder.
+    Path application =
+        server
+            .resolve(server.equals(CHECKOUT) ? "server/app" : "server")
+            .resolve("target/quarkus-app");
     plane.run(List.of("cp", "-rL", application + "", checkout.resolve("k8s") + "", copy + ""));
     plane.run(List.of("chmod", "-R", "a+rX", copy.toString()));
     imagesByTag.put(tag, copy.resolve("quarkus-app"));

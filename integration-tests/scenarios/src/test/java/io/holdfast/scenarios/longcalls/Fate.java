@@ -7,10 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * What becomes of one open call, in the words of docs/reference/long-running-calls.md; the first
- * news counts.
- */
+/** What becomes of one open call, in the words of docs/reference/keys.md; the first news counts. */
 final class Fate {
   static final String GOES_ON = "continues";
   static final String CONNECTION_LOST = "connection lost";

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A member goes in every way that there is while clients hold each kind of call open at it: what
- * they receive is what docs/reference/long-running-calls.md says. With {@code
- * -Dholdfast.flavor=etcd} it only prints what clients of etcd receive.
+ * they receive is what docs/reference/keys.md says. With {@code -Dholdfast.flavor=etcd} it only
+ * prints what clients of etcd receive.
  */
 @Tag("process")
 class LongCallsIT {

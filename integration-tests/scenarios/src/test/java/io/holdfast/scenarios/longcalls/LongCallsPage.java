@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The table in docs/reference/long-running-calls.md. */
+/** The table in docs/reference/keys.md. */
 final class LongCallsPage {
   private static final Path PAGE =
-      Path.of(System.getProperty("holdfast.root", "../.."), "docs/reference/long-running-calls.md");
+      Path.of(System.getProperty("holdfast.root", "../.."), "docs/reference/keys.md");
   private static final String BEGIN =
       "<!-- long calls: LongCallsIT tests a cluster against this table -->\n\n";
   private static final String END = "\n<!-- long calls: end -->";
@@ -65,9 +65,9 @@ final class LongCallsPage {
       assertEquals(
           table,
           page.substring(from, page.indexOf(END)),
-          "docs/reference/long-running-calls.md differs from what the calls received");
+          "docs/reference/keys.md differs from what the calls received");
     } catch (IOException e) {
-      throw new AssertionError("docs/reference/long-running-calls.md cannot be read", e);
+      throw new AssertionError("docs/reference/keys.md cannot be read", e);
     }
   }
 }

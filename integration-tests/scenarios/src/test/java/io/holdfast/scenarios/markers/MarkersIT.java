@@ -285,12 +285,14 @@ class MarkersIT {
     for (String command :
         List.of(
             "webhook list -w json",
-            "application delete told",
             "encryption unmask --application told --yes",
-            "config show told --profile dev --format env",
+            "config show told --profile dev --format env --no-secrets",
+            "export config/told,dev --no-secrets",
             "copy config/told,dev config/told,prod --draft promoted")) {
       forbid(command, markers.in(asRoot(command.split(" ", -1)).getBytes(UTF_8)), any -> true);
     }
+    String listed = asRoot(2, "application", "delete", "told");
+    forbid("application delete", markers.in(listed.getBytes(UTF_8)), any -> true);
     asRoot("webhook", "delete", "all");
   }
 
@@ -301,7 +303,7 @@ class MarkersIT {
     List<String> debug = new ArrayList<>(List.of("debug", "--output", bundle.toString()));
     debug.addAll(List.of("--log", dataOf(first).resolveSibling("log-1.txt").toString()));
     debug.addAll(first.flags());
-    run(debug);
+    run(0, debug);
     forbid(bundle, any -> true);
     for (int index = 0; index < 3; index++) {
       MemberProcess member = cluster.member(index);
@@ -384,6 +386,10 @@ class MarkersIT {
   }
 
   private String asRoot(String... arguments) {
+    return asRoot(0, arguments);
+  }
+
+  private String asRoot(int exitCode, String... arguments) {
     List<String> words = new ArrayList<>(List.of(arguments));
     words.addAll(
         List.of(
@@ -391,14 +397,14 @@ class MarkersIT {
             "--user=root:" + Markers.passwordOf("root"),
             "--dial-timeout=60s",
             "--command-timeout=60s"));
-    return run(words);
+    return run(exitCode, words);
   }
 
-  private static String run(List<String> arguments) {
+  private static String run(int exitCode, List<String> arguments) {
     List<String> command = new ArrayList<>(List.of(Flavor.launcher().toString()));
     command.addAll(arguments);
     Programs.Outcome outcome = Programs.run(command, Flavor.HOLDFAST.environment(), PATIENCE);
-    assertEquals(0, outcome.exitCode(), () -> arguments + ": " + outcome);
+    assertEquals(exitCode, outcome.exitCode(), () -> arguments + ": " + outcome);
     return outcome.out() + outcome.err();
   }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Puts with {@code ignore_value} are small requests that copy large values when applied. */
 @Tag("process")
+@Tag("overload")
 @Isolated("it needs the processors and the disk for itself")
 class CopiedValuesIT {
   private static final DataSet SECRETS = new DataSet("secrets/", 64, DataSet.LARGEST_VALUE);

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that examine many keys and return few do not cost the leader its leadership. */
 @Tag("process")
+@Tag("overload")
 @Isolated("it needs the processors and the disk for itself")
 class CostlyRequestsIT {
   private static final DataSet KEYS = new DataSet("keys/", 25_600, 10);

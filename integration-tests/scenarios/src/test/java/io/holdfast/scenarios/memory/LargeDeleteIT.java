@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** One revision whose events, with their previous values, are too large for one response. */
 @Tag("process")
+@Tag("overload")
 @Isolated("it needs the processors and the disk for itself")
 class LargeDeleteIT {
   private static final DataSet DELETED = new DataSet("deleted/", 80, DataSet.MEGABYTE);

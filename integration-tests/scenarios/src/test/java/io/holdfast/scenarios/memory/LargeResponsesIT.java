@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A large response is served whole or refused, on every API. */
 @Tag("process")
+@Tag("overload")
 @Isolated("it needs the processors and the disk for itself")
 class LargeResponsesIT {
   private static final int CLIENTS = 20;
@@ -110,7 +111,7 @@ class LargeResponsesIT {
 
   @Test
   void restServesOrRefusesExports() {
-    String export = "/api/v1/export?format=json&prefix=";
+    String export = "/api/v1/export?reveal=true&format=json&prefix=";
     assertFalse(MEMBER.web().get(export + TEXTS.prefix()).servedOr(413));
     WebClient.Response alone = MEMBER.web().get(export + ZEROS.prefix());
     if (alone.servedOr(413)) {

@@ -21,9 +21,11 @@ import io.holdfast.api.holdfastpb.HistoryGrpc;
 import io.holdfast.api.holdfastpb.HistoryListRequest;
 import io.holdfast.api.holdfastpb.HistoryScope;
 import io.holdfast.api.holdfastpb.KeyChange;
+import io.holdfast.api.holdfastpb.MaskedKeysRequest;
 import io.holdfast.api.holdfastpb.PlanOptions;
 import io.holdfast.api.holdfastpb.PlanRequest;
 import io.holdfast.api.holdfastpb.PlanStep;
+import io.holdfast.api.holdfastpb.PreviewsGrpc;
 import io.holdfast.api.holdfastpb.PropertiesRequest;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.api.holdfastpb.SchemaListRequest;
@@ -154,7 +156,7 @@ final class LargeRoutes {
         get("/api/v1/properties?application=wide&format=properties"),
         get("/api/v1/config-server/wide/default"),
         get("/api/v1/config-server/wide-default.properties"),
-        get("/api/v1/export?prefix=config/wide/&format=json"),
+        get("/api/v1/export?prefix=config/wide/&format=json&reveal=true"),
         get("/api/v1/keys/" + VALUE.key(0)),
         get("/api/v1/keys?prefix=config/wide/&values=true"),
         get("/api/v1/folders?prefix=config/wide/&values=true"),
@@ -239,6 +241,10 @@ final class LargeRoutes {
                 .setOptions(reveal)
                 .addSteps(PlanStep.newBuilder().addAllChanges(deletions()))
                 .build()),
+        new Rpc<>(
+            "/v3/holdfast/preview/keys",
+            PreviewsGrpc.getMaskedKeysMethod(),
+            MaskedKeysRequest.newBuilder().setPrefix("config/wide/").build()),
         new Rpc<>(
             "/v3/holdfast/rollout/diff",
             RolloutsGrpc.getDiffMethod(),

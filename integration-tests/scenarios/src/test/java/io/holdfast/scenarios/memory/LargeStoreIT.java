@@ -31,6 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** A store that is larger than the heap can be read, counted for a tenant and deleted. */
 @Tag("process")
+@Tag("overload")
 @Isolated("it needs the processors and the disk for itself")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LargeStoreIT {

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * route, and another client's puts succeed meanwhile.
  */
 @Tag("process")
+@Tag("overload")
 @Isolated("it needs the processors for itself")
 class SlowReadersIT {
   private static final int READERS = 200;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Clients that stop reading lose their own streams and take nothing away from the others. */
 @Tag("process")
+@Tag("overload")
 @Isolated("it needs the processors and the disk for itself")
 class StalledClientsIT {
   private static final int WATCHERS = 80;

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Of a burst of puts that is larger than the heap, each is either applied or refused. */
 @Tag("process")
+@Tag("overload")
 @Isolated("it needs the processors and the disk for itself")
 class WriteBurstIT {
   private static final int PUTS = 300;

@@ -42,8 +42,7 @@ final class Features {
             "role include " + name + " app",
             "encryption add " + Ledger.PREFIX,
             SET_SCHEMA,
-            "application create broker",
-            "application create shop --use broker",
+            "application create shop",
             "put config/shop/size 7",
             "member add " + name + " --read-only --peer-urls=" + peerUrl)
         .forEach(command -> succeeds(asked, command));
@@ -56,7 +55,7 @@ final class Features {
     assertPrints(member, "tenant list", name);
     assertPrints(member, "role get " + name, "app");
     assertPrints(member, "encryption status", Ledger.PREFIX);
-    assertPrints(member, "application describe shop", "broker");
+    assertPrints(member, "application describe shop", "shop-editors");
     assertPrints(member, "config history shop", "size");
     Outcome refused = run(member, "put numbers/a ten");
     assertTrue(refused.err().contains("schema violation"), refused::toString);

@@ -29,13 +29,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The procedures of docs/operations/upgrading.md, with the real programs of earlier commits. */
+/** The procedures of docs/operate/upgrade.md, with the real programs of earlier commits. */
 @Tag("soak")
 class RollingUpgradeSoak {
   private static final String RELEASE = System.getProperty("holdfast.upgrade.from", "88b57932");
   private static final String BELOW_THE_FLOOR = "afa2e2f5";
   private static final String LEVEL = "holdfast_cluster_feature_level";
-  private static final int FLOOR = 11;
+  private static final int LATEST = 13;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   @TempDir private Path directory;
@@ -76,6 +76,28 @@ class RollingUpgradeSoak {
   }
 
   @Test
+  void changesThatWaitRunOrAreTemporaryGoOn() throws IOException {
+    String keys = "--encryption-key-file=" + keyFile();
+    String released = build(RELEASE);
+    try (Cluster cluster = prepare(List.of(released, "server", keys))) {
+      cluster.start();
+      addUsersAndLease(cluster);
+      OpenChanges changes = new OpenChanges(cluster.endpoints(), released);
+      changes.begin();
+      for (MemberProcess member : cluster.members()) {
+        member.terminate(PATIENCE);
+        member
+            .runBy(List.of(Flavor.launcher().toString(), "server", keys))
+            .start()
+            .awaitReady(PATIENCE);
+        lead(cluster, member);
+      }
+      changes.finish();
+      compareMembers(cluster);
+    }
+  }
+
+  @Test
   void anEarlierReleaseIsRefusedUntilAllMembersRestartTogether() throws IOException {
     String keys = "--encryption-key-file=" + keyFile();
     List<String> today = List.of(Flavor.launcher().toString(), "server", keys);
@@ -97,7 +119,10 @@ class RollingUpgradeSoak {
         cluster.members().forEach(member -> member.runBy(today).start());
         cluster.members().forEach(member -> member.awaitReady(PATIENCE));
         verifyAll(cluster, ledger);
-        cluster.members().forEach(member -> assertEquals(FLOOR, member.metric(LEVEL)));
+        Await.until(
+            () -> cluster.members().stream().allMatch(member -> member.metric(LEVEL) == LATEST),
+            PATIENCE,
+            cluster::logTails);
         Features upgraded = new Features(first, "upgraded");
         upgraded.request();
         cluster.members().forEach(upgraded::assertInEffectOn);

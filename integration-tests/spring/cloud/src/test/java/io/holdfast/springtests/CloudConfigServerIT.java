@@ -36,6 +36,7 @@ import org.springframework.core.env.Environment;
  * after each, and from the store. {@code -Dholdfast.seed} selects other changes.
  */
 @Tag("process")
+@Tag("spring-features")
 class CloudConfigServerIT extends CloudApplication {
   private static final long SEED = Long.getLong("holdfast.seed", 1);
   private static final int ROUNDS = 3;

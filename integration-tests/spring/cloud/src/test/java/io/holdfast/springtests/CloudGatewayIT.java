@@ -21,6 +21,7 @@ import org.springframework.context.ApplicationEvent;
 
 /** Spring Cloud Gateway, the load balancer and Eureka's client use the store's current values. */
 @Tag("process")
+@Tag("spring-features")
 @Tag("contract")
 class CloudGatewayIT extends CloudApplication {
   private void changeRoutes(String kind) {

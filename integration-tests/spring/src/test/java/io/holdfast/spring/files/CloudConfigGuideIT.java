@@ -18,10 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 
-/** Runs the commands of docs/java/spring-cloud-config.md on the files that it shows. */
+/** Runs the commands of docs/migrate/spring-cloud-config.md on the files that it shows. */
 @Tag("process")
+@Tag("spring-features")
 class CloudConfigGuideIT {
-  private static final String PAGE = "java/spring-cloud-config.md";
+  private static final String PAGE = "migrate/spring-cloud-config.md";
   private static final Pattern FILE = Pattern.compile("(?s)```yaml\\n# (\\S+)\\n(.*?)```");
 
   @Test

@@ -44,6 +44,7 @@ import org.springframework.core.env.PropertySource;
  * one.
  */
 @Tag("process")
+@Tag("spring-features")
 class SpringFilesIT {
   private static final String ORDERS = "config/orders/";
   private static final Optional<Dialect> SPRING = Optional.of(Dialect.SPRING);

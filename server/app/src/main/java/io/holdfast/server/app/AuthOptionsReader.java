@@ -1,14 +1,14 @@
 package io.holdfast.server.app;
 
-import io.holdfast.driver.shared.internal.GoDuration;
+import io.holdfast.driver.shared.internal.DurationText;
 import io.holdfast.server.app.flag.Flag;
 import io.holdfast.server.app.flag.FlagNames;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.Flags;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.app.kubernetes.ClusterIssuer;
+import io.holdfast.server.console.ConsoleSso;
 import io.holdfast.server.member.config.AuthOptions;
-import io.holdfast.server.rest.ConsoleSso;
 import io.holdfast.server.token.JwtOptions;
 import io.holdfast.server.token.OpenIdOptions;
 import io.holdfast.server.token.SigningMethod;
@@ -219,7 +219,7 @@ final class AuthOptionsReader {
               : "set priv-key=FILE, or pub-key=FILE for a member that only verifies tokens");
     }
     long ttlMillis =
-        GoDuration.parse(options.getOrDefault(TTL, TTL_DEFAULT))
+        DurationText.parse(options.getOrDefault(TTL, TTL_DEFAULT))
             .filter(ttl -> ttl.toSeconds() > 0)
             .orElseThrow(() -> unusable("ttl= must be at least 1s, for example ttl=10m"))
             .toMillis();

@@ -3,6 +3,7 @@ package io.holdfast.server.app;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.pem.PemFile;

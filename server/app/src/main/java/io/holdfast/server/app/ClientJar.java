@@ -23,6 +23,7 @@ import java.util.zip.ZipOutputStream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
@@ -42,6 +43,7 @@ public final class ClientJar {
               + "|com\\.(aayushatharva|networknt|ethlo|google\\.re2j)");
 
   private static final String SERVICES = "META-INF/services/";
+  private static final String TLS_PROBE = "io/grpc/okhttp/internal/Platform.class";
   private static final Pattern UNUSED_ENTRY =
       Pattern.compile("META-INF/.*|module-info\\.class|.*(/|\\.proto|\\.kotlin_\\w+)");
   private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
@@ -95,14 +97,67 @@ public final class ClientJar {
             providers.write('\n');
           } else if (!UNUSED_ENTRY.matcher(name).matches() && written.add(name)) {
             begin(merged, name);
-            byte[] bytes = content.readAllBytes();
-            merged.write(
-                name.startsWith("picocli/") && name.endsWith(".class")
-                    ? withStackMaps(bytes)
-                    : bytes);
+            merged.write(adapted(name, content.readAllBytes()));
           }
         }
       }
+    }
+  }
+
+  private static byte[] adapted(String name, byte[] content) {
+    if (name.equals(TLS_PROBE)) {
+      return withoutTrustStore(content);
+    }
+    return name.startsWith("picocli/") && name.endsWith(".class")
+        ? withStackMaps(content)
+        : content;
+  }
+
+  /**
+   * Keeps gRPC from parsing all certificates of the JVM's trust store just to find out whether the
+   * JDK supports ALPN. No connection uses the two contexts that it creates for that. {@code
+   * PatchLibraries} does the same for the jars that bundle gRPC.
+   */
+  private static byte[] withoutTrustStore(byte[] classFile) {
+    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+    ClassVisitor patch =
+        new ClassVisitor(Opcodes.ASM9, writer) {
+          @Override
+          public MethodVisitor visitMethod(
+              int access, String name, String descriptor, String signature, String[] exceptions) {
+            return new UntrustingProbe(
+                super.visitMethod(access, name, descriptor, signature, exceptions));
+          }
+        };
+    new ClassReader(classFile).accept(patch, 0);
+    return writer.toByteArray();
+  }
+
+  /** Replaces the default context by a new one, and the default trust managers by none. */
+  private static final class UntrustingProbe extends MethodVisitor {
+    private static final String CONTEXT = "javax/net/ssl/SSLContext";
+
+    UntrustingProbe(MethodVisitor next) {
+      super(Opcodes.ASM9, next);
+    }
+
+    @Override
+    public void visitMethodInsn(
+        int opcode, String owner, String name, String descriptor, boolean isInterface) {
+      if (owner.equals(CONTEXT) && name.equals("getDefault")) {
+        super.visitLdcInsn("TLS");
+        super.visitMethodInsn(
+            opcode, owner, "getInstance", "(Ljava/lang/String;)L" + CONTEXT + ";", false);
+        return;
+      }
+      if (owner.equals(CONTEXT) && name.equals("init")) {
+        // The last two arguments are the trust managers and the source of randomness.
+        super.visitInsn(Opcodes.POP2);
+        super.visitInsn(Opcodes.ICONST_0);
+        super.visitTypeInsn(Opcodes.ANEWARRAY, "javax/net/ssl/TrustManager");
+        super.visitInsn(Opcodes.ACONST_NULL);
+      }
+      super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
     }
   }
 

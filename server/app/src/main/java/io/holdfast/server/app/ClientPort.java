@@ -1,6 +1,7 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.app.flag.Flags;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.grpc.ClientApi;
 import io.holdfast.server.grpc.listener.ClientListener;

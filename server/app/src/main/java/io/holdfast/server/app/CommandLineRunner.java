@@ -1,6 +1,7 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.app.cluster.ClusterCommand;
+import io.holdfast.server.cli.AdministrationCommands;
 import io.holdfast.server.cli.DelCommand;
 import io.holdfast.server.cli.DiffCommand;
 import io.holdfast.server.cli.GetCommand;
@@ -8,7 +9,6 @@ import io.holdfast.server.cli.OutputFormatDefault;
 import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.cli.TxnCommand;
 import io.holdfast.server.cli.WatchCommand;
-import io.holdfast.server.cli.admin.AdministrationCommands;
 import io.holdfast.server.cli.audit.AuditCommand;
 import io.holdfast.server.cli.bench.BenchCommand;
 import io.holdfast.server.cli.certificate.CertCommand;

@@ -7,13 +7,13 @@ import picocli.CommandLine.Help;
 
 /** The command list of {@code holdfast --help}, grouped by task. */
 final class CommandList {
-  private record Section(String title, List<String> commands) {
+  record Section(String title, List<String> commands) {
     Section(String title, String... commands) {
       this(title, List.of(commands));
     }
   }
 
-  private static final List<Section> SECTIONS =
+  static final List<Section> SECTIONS =
       List.of(
           new Section("Server", "server", "init", "demo"),
           new Section("Key-value", "put", "get", "del", "watch", "txn"),

@@ -11,6 +11,7 @@ import java.util.List;
  * member.
  */
 public final class CommonCommands {
+  private static final String PASSWORD = "only-for-the-trial";
   private static final List<String> LINES =
       List.of(
           "put trial/key value",
@@ -22,14 +23,20 @@ public final class CommonCommands {
           "put trial/trial/pool/size 0",
           "plan DIR --prefix trial/",
           "config show trial --prefix trial/",
-          "import trial/trial DIR/trial.yaml",
-          "export trial/",
+          "put config/trial/pool/size 0",
+          "put config/trial/pool/name main",
+          "config show trial",
+          "import trial/trial DIR/trial.yaml --profile=",
+          "export trial/ --no-secrets",
           "user list",
           "del trial/trial/pool/size",
           "member list",
           "endpoint status",
           "endpoint status -w table",
-          "endpoint health");
+          "endpoint health",
+          // The commands of a secured cluster sign in.
+          "auth init --new-password-file DIR/password",
+          "auth disable --user root --password-file DIR/password");
 
   private CommonCommands() {}
 
@@ -41,32 +48,44 @@ public final class CommonCommands {
    *     directory with {@code ca.pem}, {@code trial.pem} and {@code trial.key}
    */
   public static void main(String... arguments) throws Exception {
-    Path folder = Files.createTempDirectory("holdfast-trial");
-    Path yaml = Files.writeString(folder.resolve("trial.yaml"), "pool:\n  size: 1\n");
-    Path properties = Files.writeString(folder.resolve("trial-prod.properties"), "pool.size=2\n");
-    int exitCode = 0;
-    try {
-      for (String line : LINES) {
-        String[] words = (line + " --endpoints " + arguments[0]).split(" ", -1);
-        Arrays.asList(words).replaceAll(word -> word.replace("DIR", folder.toString()));
-        exitCode = exitCode == 0 ? Main.ask(words) : exitCode;
-      }
-      String[] overTls = {
-        "get",
-        "trial/key",
-        "--endpoints=https://" + arguments[1],
-        "--cacert=" + Path.of(arguments[2], "ca.pem"),
-        "--cert=" + Path.of(arguments[2], "trial.pem"),
-        "--key=" + Path.of(arguments[2], "trial.key")
-      };
-      exitCode = exitCode == 0 ? Main.ask(overTls) : exitCode;
-    } finally {
-      for (Path file : List.of(yaml, properties, folder)) {
-        Files.delete(file);
-      }
+    // Loads what a command needs before it reaches Main.ask.
+    Main.main("--version");
+    int exitCode = runAll(arguments[0]);
+    if (exitCode == 0) {
+      exitCode =
+          Main.ask(
+              new String[] {
+                "get",
+                "trial/key",
+                "--endpoints=https://" + arguments[1],
+                "--cacert=" + Path.of(arguments[2], "ca.pem"),
+                "--cert=" + Path.of(arguments[2], "trial.pem"),
+                "--key=" + Path.of(arguments[2], "trial.key")
+              });
     }
     if (exitCode != 0) {
       System.exit(exitCode);
     }
+  }
+
+  /** Runs the commands without TLS, and returns the exit code of the first that fails, or 0. */
+  static int runAll(String endpoint) throws Exception {
+    Path folder = Files.createTempDirectory("holdfast-trial");
+    Path yaml = Files.writeString(folder.resolve("trial.yaml"), "pool:\n  size: 1\n");
+    Path properties = Files.writeString(folder.resolve("trial-prod.properties"), "pool.size=2\n");
+    Path password = Files.writeString(folder.resolve("password"), PASSWORD);
+    int exitCode = 0;
+    try {
+      for (String line : LINES) {
+        String[] words = (line + " --endpoints " + endpoint).split(" ", -1);
+        Arrays.asList(words).replaceAll(word -> word.replace("DIR", folder.toString()));
+        exitCode = exitCode == 0 ? Main.ask(words) : exitCode;
+      }
+    } finally {
+      for (Path file : List.of(yaml, properties, password, folder)) {
+        Files.delete(file);
+      }
+    }
+    return exitCode;
   }
 }

@@ -1,6 +1,6 @@
 package io.holdfast.server.app;
 
-import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.access.Output;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine;

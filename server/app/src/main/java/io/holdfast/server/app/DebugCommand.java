@@ -3,9 +3,9 @@ package io.holdfast.server.app;
 import io.holdfast.server.app.diagnosis.DebugArchive;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.UsageException;
-import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.access.Reasons;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -57,10 +57,14 @@ final class DebugCommand implements Callable<Integer> {
 
   @Option(
       names = {"-o", "--output"},
-      paramLabel = "file")
+      paramLabel = "file",
+      description = "The file to create (default: holdfast-debug-TIME.zip).")
   private Path output = Path.of("holdfast-debug-" + TIME.format(Instant.now()) + ".zip");
 
-  @Option(names = "--log", paramLabel = "file")
+  @Option(
+      names = "--log",
+      paramLabel = "file",
+      description = "The server log to include, if the member does not log to a file.")
   private Path log;
 
   static CommandLine commandLine() {

@@ -7,6 +7,7 @@ import io.holdfast.server.app.diagnosis.DataDirectoryChecks;
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.diagnosis.ProtectionChecks;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.member.duty.Protection;

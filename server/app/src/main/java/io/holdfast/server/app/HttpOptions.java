@@ -1,5 +1,6 @@
 package io.holdfast.server.app;
 
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.rest.RestApi;
 import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
 import io.vertx.core.http.HttpServerOptions;

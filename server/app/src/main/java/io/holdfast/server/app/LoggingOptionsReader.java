@@ -4,6 +4,7 @@ import io.holdfast.server.app.flag.Flag;
 import io.holdfast.server.app.flag.FlagNames;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.Flags;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.app.log.Logs;
 import io.holdfast.server.logfile.LogRotation;

@@ -2,13 +2,14 @@ package io.holdfast.server.app;
 
 import io.holdfast.server.app.diagnosis.DataFiles;
 import io.holdfast.server.app.diagnosis.RunningProcess;
+import io.holdfast.server.app.flag.ServerOptions;
+import io.holdfast.server.console.ConsoleSso;
 import io.holdfast.server.error.MemberRemovedException;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.ops.MemberMetrics;
 import io.holdfast.server.ops.MetricSource;
 import io.holdfast.server.ops.ObservedMember;
-import io.holdfast.server.rest.ConsoleSso;
 import io.holdfast.server.tls.CertificateExpiry;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
@@ -69,6 +70,7 @@ public class MemberApplication implements QuarkusApplication {
       member.removed().thenAccept(end::afterRemoval);
       // Probes and signals already work while a bootstrap waits for the other members.
       member.secured().toCompletableFuture().join();
+      member.releaseStartupMemory();
       clients.listen();
     } catch (StartupException refused) {
       if (member != null) {

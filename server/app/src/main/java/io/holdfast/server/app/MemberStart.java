@@ -1,5 +1,6 @@
 package io.holdfast.server.app;
 
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.member.Member;

@@ -1,6 +1,7 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.app.flag.Flags;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.grpc.listener.ClientListener;
 import io.holdfast.server.ops.ProbePages;
 import io.vertx.core.Vertx;

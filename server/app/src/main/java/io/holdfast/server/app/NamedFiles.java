@@ -2,6 +2,7 @@ package io.holdfast.server.app;
 
 import io.holdfast.server.app.flag.Flag;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.TlsFlags;
 import io.holdfast.server.app.flag.UsageException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.holdfast.server.app;
 
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.transport.MemberInquiry;

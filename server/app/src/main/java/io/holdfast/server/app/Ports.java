@@ -2,6 +2,7 @@ package io.holdfast.server.app;
 
 import io.holdfast.server.app.flag.Flag;
 import io.holdfast.server.app.flag.Flags;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.disk.SocketFile;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;

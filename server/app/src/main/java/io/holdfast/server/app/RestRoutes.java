@@ -1,18 +1,23 @@
 package io.holdfast.server.app;
 
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.log.LogLevelPage;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.api.ResourceServices;
+import io.holdfast.server.console.ConsolePages;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.ops.HealthTotals;
 import io.holdfast.server.ops.MemberMetrics;
 import io.holdfast.server.rest.RestApi;
+import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.ServedMember;
 import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.RequestObserver;
 import io.holdfast.server.tls.TlsMaterial;
 import io.vertx.ext.web.Router;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Optional;
@@ -42,11 +47,18 @@ public class RestRoutes {
 
   void addTo(@Observes Router router) {
     pages.access().addTo(router, host -> isCertified(host) || requiresSignIn());
+    new ConsolePages().addTo(router);
     if (pages.jsonGateway()) {
       rest.addTo(router);
     } else {
       rest.addWithoutGatewayTo(router);
     }
+  }
+
+  /** Makes the running member's configuration services injectable into a request's resource. */
+  @Produces
+  static ResourceServices resourceServices(Exchange exchange) {
+    return exchange.useCases().extensions().get(ResourceServices.class);
   }
 
   private boolean isCertified(String host) {

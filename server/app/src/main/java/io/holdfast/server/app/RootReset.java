@@ -1,13 +1,14 @@
 package io.holdfast.server.app;
 
 import io.holdfast.api.internal.PlatformFiles;
-import io.holdfast.formats.text.SavedText;
+import io.holdfast.api.internal.SecretFile;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
 import io.holdfast.server.auth.User;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.service.AuthService;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ final class RootReset {
       // reset the password again, and undo any change made since.
       Files.delete(file);
       PlatformFiles.syncDirectory(file.getParent());
-      reset(member, SavedText.of(content).lines().findFirst().orElse(""));
+      reset(member, SecretFile.firstLine(new ByteArrayInputStream(content)));
       LOG.log(Level.WARNING, "the password of root was reset from " + file);
     } catch (IOException | IllegalArgumentException | CompletionException failure) {
       LOG.log(

@@ -1,12 +1,13 @@
 package io.holdfast.server.app;
 
-import io.holdfast.driver.shared.internal.GoDuration;
+import io.holdfast.driver.shared.internal.DurationText;
 import io.holdfast.server.app.flag.ArchiveFlags;
 import io.holdfast.server.app.flag.BootstrapFlags;
 import io.holdfast.server.app.flag.DnsBootstrap;
 import io.holdfast.server.app.flag.Flag;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.Flags;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.TlsFlags;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.app.kubernetes.ScaleReader;
@@ -17,7 +18,7 @@ import io.holdfast.server.member.config.AutoCompaction;
 import io.holdfast.server.member.config.BackupSchedule;
 import io.holdfast.server.member.config.IntegrityOptions;
 import io.holdfast.server.member.config.StatefulSet;
-import io.holdfast.server.rest.AccessControl;
+import io.holdfast.server.rest.http.AccessControl;
 import io.holdfast.server.tls.TlsOptions;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -348,7 +349,7 @@ public final class ServerOptionsReader {
       return revisions == 0 ? new AutoCompaction.Off() : new AutoCompaction.ByRevision(revisions);
     }
     Duration retention =
-        GoDuration.parse(number ? text + "h" : text)
+        DurationText.parse(number ? text + "h" : text)
             .orElseThrow(
                 () ->
                     values.unusable(
@@ -360,7 +361,7 @@ public final class ServerOptionsReader {
   private long durationAsRevisions(Flag flag, String text) {
     String remedy = "for a duration, set --auto-compaction-mode=periodic";
     long revisions =
-        GoDuration.parse(text)
+        DurationText.parse(text)
             .orElseThrow(() -> values.unusable(flag, "expected a number of revisions; " + remedy))
             .toNanos();
     warnings.add(

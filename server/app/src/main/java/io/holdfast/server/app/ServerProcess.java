@@ -5,6 +5,7 @@ import io.holdfast.server.admission.ThreadLimit;
 import io.holdfast.server.app.diagnosis.ClassCache;
 import io.holdfast.server.app.diagnosis.DataFiles;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.app.kubernetes.DelayedStop;
 import io.holdfast.server.app.log.Logs;

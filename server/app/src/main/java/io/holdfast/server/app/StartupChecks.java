@@ -4,6 +4,7 @@ import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.diagnosis.LoggedWarnings;
 import io.holdfast.server.app.diagnosis.ProtectionChecks;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.log.Logs;
 import io.holdfast.server.backupfile.archive.ArchivePlace;
 import io.holdfast.server.disk.DryRunDisk;

@@ -34,9 +34,6 @@ final class TlsOptionsReader {
   TlsOptionsReader(FlagValues values, BiFunction<Flag, String, Path> path) {
     this.values = values;
     this.path = path;
-    if (values.text(TlsFlags.TLS_PROVIDER).equalsIgnoreCase("boringssl")) {
-      warnings.add("--tls-provider=boringssl has no effect: members always use the JDK's TLS");
-    }
   }
 
   /** One line for each flag that was given and does nothing. */

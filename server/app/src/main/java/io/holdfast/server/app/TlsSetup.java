@@ -1,6 +1,7 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.admission.Door;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.tls.Audience;

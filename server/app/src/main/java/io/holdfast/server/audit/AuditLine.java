@@ -13,9 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Encodes an audit record as one line of JSON. Keys and names are escaped, so they cannot break the
@@ -27,7 +29,63 @@ final class AuditLine {
   /** How each record begins. Quotes in keys and names are escaped, so it occurs nowhere else. */
   private static final String BEGINNING = "{\"time\":\"";
 
+  private static final int CHARS_UP_TO_SECOND = BEGINNING.length() + "2000-01-01T00:00:00".length();
+
+  /** Later times have more digits, and so do not sort as text. */
+  private static final long MILLIS_MAX = Instant.parse("9999-12-31T23:59:59Z").toEpochMilli();
+
   private AuditLine() {}
+
+  /**
+   * Returns a test for the lines whose second is within a period. It compares text, which is far
+   * cheaper than parsing the line.
+   */
+  static Predicate<String> secondWithin(long sinceMillis, long untilMillis) {
+    String first = upToSecond(sinceMillis);
+    String last = upToSecond(untilMillis);
+    return line ->
+        line.compareTo(first) >= 0 && (line.compareTo(last) < 0 || line.startsWith(last));
+  }
+
+  /**
+   * Returns a test that all lines pass whose records touch a range, and few others. It looks for
+   * the text that the range's keys begin with, which is far cheaper than parsing the line.
+   */
+  static Predicate<String> mayTouch(KeyRange keys) {
+    StringBuilder beginning = new StringBuilder("\"");
+    byte[] start = keys.start();
+    int shared = keys.isSingle() ? start.length : sharedLength(keys);
+    for (int at = 0; at < shared && isWrittenAsItIs(start[at]); at++) {
+      beginning.append((char) start[at]);
+    }
+    String text = beginning.toString();
+    return line ->
+        line.contains(text) || line.contains("{\"from\":") || line.contains("{\"base64\":");
+  }
+
+  /** Returns how many bytes of its start all keys of a range have, at least. */
+  private static int sharedLength(KeyRange keys) {
+    byte[] start = keys.start();
+    if (keys.isOpenEnded()) {
+      return 0;
+    }
+    int differing = Arrays.mismatch(start, keys.end());
+    if (differing < 0 || differing == start.length) {
+      return start.length;
+    }
+    boolean ofPrefix =
+        keys.end().length == differing + 1 && keys.end()[differing] == start[differing] + 1;
+    return ofPrefix ? differing + 1 : differing;
+  }
+
+  private static boolean isWrittenAsItIs(byte character) {
+    return character >= ' ' && character <= '~' && character != '"' && character != '\\';
+  }
+
+  private static String upToSecond(long millis) {
+    Instant time = Instant.ofEpochMilli(Math.min(Math.max(millis, 0), MILLIS_MAX));
+    return (BEGINNING + time).substring(0, CHARS_UP_TO_SECOND);
+  }
 
   static String of(AuditRecord record) {
     JsonObject line = new JsonObject();

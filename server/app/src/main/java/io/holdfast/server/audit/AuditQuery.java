@@ -7,7 +7,7 @@ import java.util.Optional;
  * A filter for audit records.
  *
  * @param keys matches only records that affect a key in this range
- * @param user matches only this user's records; empty for all users
+ * @param user matches only this user's records and attempts to sign in; empty for all users
  * @param sinceMillis the earliest wall-clock time, inclusive
  * @param untilMillis the latest wall-clock time, inclusive
  * @param refusedOnly whether to match only refused requests

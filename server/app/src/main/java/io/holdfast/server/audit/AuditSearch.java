@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Searches the files of the audit log. */
 final class AuditSearch {
   private static final Pattern REVISION = Pattern.compile(",\"revision\":(\\d{1,18})");
+
+  private static final String SIGN_IN = "Auth/Authenticate";
 
   /** The size limit of a page, which ends with the first record that exceeds it. */
   private static final long PAGE_BYTES_MAX = 2 << 20;
@@ -45,9 +48,18 @@ final class AuditSearch {
    */
   static AuditPage find(List<Part> files, AuditQuery query) throws IOException {
     AuditSearch search = new AuditSearch(query);
+    Predicate<String> inPeriod = AuditLine.secondWithin(query.sinceMillis(), query.untilMillis());
+    Predicate<String> mayMatch =
+        query.keys().map(AuditLine::mayTouch).map(inPeriod::and).orElse(inPeriod);
     for (Part file : files) {
       if (!search.more && !search.isOlder(file)) {
-        lines(file, line -> AuditLine.parse(line).ifPresent(search::look));
+        lines(
+            file,
+            line -> {
+              if (!search.more && mayMatch.test(line)) {
+                AuditLine.parse(line).ifPresent(search::look);
+              }
+            });
       }
     }
     return new AuditPage(search.found, search.more);
@@ -59,7 +71,7 @@ final class AuditSearch {
   }
 
   private void look(AuditRecord record) {
-    if (more || !matches(record)) {
+    if (!matches(record)) {
       return;
     }
     if (left > 0) {
@@ -76,9 +88,15 @@ final class AuditSearch {
   private boolean matches(AuditRecord record) {
     return record.origin().timeMillis() >= query.sinceMillis()
         && record.origin().timeMillis() <= query.untilMillis()
-        && (query.user().isEmpty() || query.user().equals(record.user()))
+        && (query.user().isEmpty() || isBy(record, query.user()))
         && (!query.refusedOnly() || !record.refusal().isEmpty())
         && (query.keys().isEmpty() || touches(record, query.keys().get()));
+  }
+
+  /** A sign-in has no caller yet. It names the user whose password it presents. */
+  private static boolean isBy(AuditRecord record, String user) {
+    return user.equals(record.user())
+        || (record.origin().call().equals(SIGN_IN) && record.names().contains(user));
   }
 
   private static boolean touches(AuditRecord record, KeyRange keys) {
@@ -102,6 +120,7 @@ final class AuditSearch {
   static Map<Long, Author> authors(
       List<Part> files, KeyRange key, long fromRevision, long toRevision) throws IOException {
     Map<Long, Author> users = new HashMap<>();
+    Predicate<String> mayTouch = AuditLine.mayTouch(key);
     for (int i = 0; i < files.size(); i++) {
       boolean endsBefore = i + 1 < files.size() && firstRevision(files.get(i + 1)) <= fromRevision;
       if (!endsBefore && firstRevision(files.get(i)) <= toRevision) {
@@ -109,6 +128,7 @@ final class AuditSearch {
             files.get(i),
             line ->
                 Optional.of(line)
+                    .filter(mayTouch)
                     .filter(text -> hasRevisionWithin(text, fromRevision, toRevision))
                     .flatMap(AuditLine::parse)
                     .filter(record -> touches(record, key))

@@ -1,5 +1,6 @@
 package io.holdfast.server.audit;
 
+import com.google.common.collect.Sets;
 import io.holdfast.server.apply.AppliedCommand;
 import io.holdfast.server.apply.AppliedTrail;
 import io.holdfast.server.apply.Applier;
@@ -10,15 +11,18 @@ import io.holdfast.server.audit.AuditRecord.Deed;
 import io.holdfast.server.audit.AuditRecord.Touched;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
+import io.holdfast.server.auth.RoleContent;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.Restored;
+import io.holdfast.server.raft.log.Entry;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -229,6 +233,9 @@ final class AuditedCommands implements AppliedTrail {
       names.addAll(List.of(grant.user(), grant.role()));
     } else if (change instanceof Command.UserRevokeRole revoke) {
       names.addAll(List.of(revoke.user(), revoke.role()));
+    } else if (change instanceof Command.UserRolesUpdate update) {
+      names.add(update.user());
+      describeDifference(update.before(), update.after(), names);
     } else {
       describeRoles(change, names);
     }
@@ -252,11 +259,31 @@ final class AuditedCommands implements AppliedTrail {
     } else if (change instanceof Command.RolePrivileges privileges) {
       names.add(privileges.role());
       privileges.privileges().stream().sorted().forEach(one -> names.add(one.name()));
+    } else if (change instanceof Command.RoleUpdate update) {
+      names.add(update.role());
+      describeDifference(texts(update.before()), texts(update.after()), names);
     } else if (change instanceof Command.TenantSet set) {
       names.add(set.tenant().name());
     } else if (change instanceof Command.TenantDelete delete) {
       names.add(delete.name());
     }
+  }
+
+  /** Adds what is granted with a plus sign, and what is revoked with a minus sign. */
+  private static void describeDifference(
+      List<String> before, List<String> after, List<String> names) {
+    Set<String> held = new LinkedHashSet<>(before);
+    Set<String> wanted = new LinkedHashSet<>(after);
+    Sets.difference(wanted, held).forEach(one -> names.add("+" + one));
+    Sets.difference(held, wanted).forEach(one -> names.add("-" + one));
+  }
+
+  private static List<String> texts(RoleContent content) {
+    List<String> texts = new ArrayList<>();
+    content.permissions().forEach(one -> texts.add(one.kind().name() + " " + text(one.range())));
+    content.includes().forEach(one -> texts.add("role " + one));
+    content.privileges().forEach(one -> texts.add(one.name()));
+    return texts;
   }
 
   private static String text(KeyRange range) {

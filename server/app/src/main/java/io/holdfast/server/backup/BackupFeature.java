@@ -3,6 +3,7 @@ package io.holdfast.server.backup;
 import io.holdfast.server.backupfile.NewestBackup;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.ServerFeature;
+import io.holdfast.server.member.TemporaryCopy;
 import io.holdfast.server.member.config.ArchiveOptions;
 import io.holdfast.server.member.config.BackupSchedule;
 import io.holdfast.server.member.config.MemberConfig;
@@ -20,6 +21,11 @@ public final class BackupFeature implements ServerFeature {
     MemberConfig config = context.member().config();
     config.backupSchedule().ifPresent(schedule -> schedule(context, schedule));
     config.archive().ifPresent(options -> archive(context, options));
+    if (config.archive().isEmpty()) {
+      // An earlier process may have had a WAL archive.
+      context.add(
+          TemporaryCopy.class, RestoreVerification.replay(context.member(), () -> {})::clear);
+    }
   }
 
   private static void schedule(FeatureContext context, BackupSchedule schedule) {
@@ -53,6 +59,7 @@ public final class BackupFeature implements ServerFeature {
       context.add(Duty.class, verification);
     }
     context.add(RestoreVerification.class, verification);
+    context.add(TemporaryCopy.class, verification);
     context.add(MetricSource.class, families -> verification.counters().addTo(families));
     reportAge(context, () -> verification.counters().reachedMillis(), options.ageMax());
   }

@@ -2,15 +2,19 @@ package io.holdfast.server.backup;
 
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.error.Causes;
 import io.holdfast.server.rest.http.Exchange;
+import io.holdfast.server.rest.http.Problem;
 import io.holdfast.server.rest.identity.Identities;
 import io.holdfast.server.service.Extensions;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
@@ -34,9 +38,11 @@ public class BackupsResource {
       long intervalMillis,
       int keep,
       @Schema(description = "Failed backups since the member started.") long failures,
-      @Schema(description = "Absent if no backup was made since the member started.")
+      @Schema(
+              description =
+                  "The size of the newest file, if it was written since the member started.")
           Long lastSizeBytes,
-      @Schema(description = "The newest first, as of startup or the last backup.")
+      @Schema(description = "The files in the directory, the newest first.")
           List<BackupFile> files) {}
 
   /** One file of the scheduled backups. */
@@ -66,17 +72,40 @@ public class BackupsResource {
       summary = "Get the state of this member's scheduled backups and WAL archive",
       description = "Requires the snapshot privilege.")
   public CompletionStage<BackupState> get() {
-    return exchange.asUser().thenApply(status -> state(status.getHeader().getMemberId()));
+    return exchange.asUser().thenCompose(status -> state(status.getHeader().getMemberId()));
   }
 
-  private BackupState state(long memberId) {
+  private CompletionStage<BackupState> state(long memberId) {
     Caller caller = Identities.callerOf(exchange.identity());
     exchange.useCases().auth().checkPrivilege(caller, Privilege.SNAPSHOT);
     Extensions installed = exchange.useCases().extensions();
-    return new BackupState(
-        Long.toHexString(memberId),
-        installed.find(ScheduledBackups.class).map(ScheduledBackups::describe).orElse(null),
-        installed.find(RestoreVerification.class).map(BackupsResource::describe).orElse(null));
+    CompletionStage<BackupPlan> scheduled =
+        installed
+            .find(ScheduledBackups.class)
+            .map(ScheduledBackups::describe)
+            .orElseGet(() -> CompletableFuture.completedStage(null));
+    return exchange
+        .here(scheduled)
+        .exceptionallyCompose(failure -> CompletableFuture.failedStage(explained(failure)))
+        .thenApply(
+            plan ->
+                new BackupState(
+                    Long.toHexString(memberId),
+                    plan,
+                    installed
+                        .find(RestoreVerification.class)
+                        .map(BackupsResource::describe)
+                        .orElse(null)));
+  }
+
+  private static Throwable explained(Throwable failure) {
+    return Causes.unwrap(failure) instanceof UncheckedIOException unreadable
+        ? new Problem(
+            500,
+            "backup-directory",
+            "The member cannot read its backup directory",
+            unreadable.getCause().toString())
+        : failure;
   }
 
   private static WalArchive describe(RestoreVerification verification) {

@@ -1,8 +1,8 @@
 package io.holdfast.server.backup;
 
 import io.holdfast.server.member.replica.MemberContext;
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.RaftStatus;
+import io.holdfast.server.raft.log.Entry;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 

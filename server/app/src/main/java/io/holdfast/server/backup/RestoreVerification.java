@@ -8,9 +8,11 @@ import io.holdfast.server.backupfile.archive.Chain;
 import io.holdfast.server.backupfile.archive.ChainName;
 import io.holdfast.server.backupfile.archive.ChainReplay;
 import io.holdfast.server.backupfile.archive.ChainWriter;
+import io.holdfast.server.backupfile.archive.Interlude;
 import io.holdfast.server.backupfile.archive.Position;
 import io.holdfast.server.disk.NoSpaceException;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.TemporaryCopy;
 import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.CRC32C;
 
 /**
@@ -36,7 +39,7 @@ import java.util.zip.CRC32C;
  * state into a scratch store, and compares its hashes with the member's. If that fails for a reason
  * other than disk space, the archiver writes a new base snapshot.
  */
-final class RestoreVerification implements Duty {
+final class RestoreVerification implements Duty, TemporaryCopy {
   private static final System.Logger LOGGER = System.getLogger(RestoreVerification.class.getName());
 
   /**
@@ -67,6 +70,17 @@ final class RestoreVerification implements Duty {
   private volatile long nextNanos;
   private volatile boolean running;
 
+  /** Held while the scratch store is in use. A verification aborts if another thread waits. */
+  private final ReentrantLock scratch = new ReentrantLock();
+
+  /** The log index of the last erasure. A chain that starts earlier has the erased values. */
+  private volatile long erasedIndex;
+
+  /** Ends a verification whose scratch store is to be erased. */
+  private static final class Aborted extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+
   /**
    * The checksums that must be equal in the member's store and in the store restored from the
    * archive, at the same log index.
@@ -89,13 +103,31 @@ final class RestoreVerification implements Duty {
     this.archiver = archiver;
     this.period = period;
     this.worker = worker;
-    replay =
-        new ChainReplay(
-            member.environment().disk(),
-            member.config().dataDirectory().toAbsolutePath().resolve("rehearsal"),
-            member.config().encryption().keys(),
-            this::requireRoomToGoOn);
+    replay = replay(member, this::requireRoomToGoOn);
     nextNanos = member.nanoTime() + period.toNanos() / FIRST_WAIT_DIVISOR;
+  }
+
+  static ChainReplay replay(MemberContext member, Interlude between) {
+    return new ChainReplay(
+        member.environment().disk(),
+        member.config().dataDirectory().toAbsolutePath().resolve("rehearsal"),
+        member.config().encryption().keys(),
+        between);
+  }
+
+  @Override
+  public void erase() throws IOException {
+    erasedIndex = member.applier().appliedIndex();
+    scratch.lock();
+    try {
+      replay.clear();
+    } finally {
+      scratch.unlock();
+    }
+  }
+
+  boolean isAborting() {
+    return scratch.hasQueuedThreads();
   }
 
   @Override
@@ -127,6 +159,7 @@ final class RestoreVerification implements Duty {
   private void turn() {
     long start = member.nanoTime();
     ArchiveCounters.Verifications before = counters;
+    scratch.lock();
     try {
       Optional<Position> restored = verify();
       if (restored.isPresent()) {
@@ -153,18 +186,24 @@ final class RestoreVerification implements Duty {
           archiver.isClosed() ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR,
           "restore verification from " + archiver.store() + " failed: " + e);
     } finally {
+      scratch.unlock();
       running = false;
     }
   }
 
   /**
    * Verifies a restore from the archive, and returns the log position that was restored. Returns
-   * empty if a compaction or a new base snapshot interfered, so that it must be retried.
+   * empty if a compaction, an erasure or a new base snapshot interfered, so that it must be
+   * retried.
    */
   private Optional<Position> verify() throws IOException {
     replay.clear();
     requireRoom();
     ChainWriter chain = archiver.current().orElseThrow();
+    if (chain.pending().start().index() < erasedIndex) {
+      archiver.renew();
+      return Optional.empty();
+    }
     Position position;
     Hashes expected;
     try (PinnedState state = PinnedState.take(member, pinned -> {})) {
@@ -183,6 +222,8 @@ final class RestoreVerification implements Duty {
     try (Reservation secondStore = budget.open()) {
       secondStore.add(secondStoreBytes());
       compare(chain.name(), position, expected);
+    } catch (Aborted erased) {
+      return Optional.empty();
     } catch (IOException e) {
       // The verification failed, so the archive may be corrupt: make the archiver write a new base
       // snapshot. Skip that if the cause was a full disk, because a new snapshot might then force
@@ -264,6 +305,9 @@ final class RestoreVerification implements Duty {
 
   private void requireRoomToGoOn() throws IOException {
     archiver.requireOpen();
+    if (isAborting()) {
+      throw new Aborted();
+    }
     requireDisk(1);
     for (Path directory : backupDirectories()) {
       // Abort the verification if its temporary store leaves no room for the next backup, because

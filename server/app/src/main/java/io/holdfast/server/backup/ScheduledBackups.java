@@ -11,10 +11,13 @@ import io.holdfast.server.member.usecase.Backups;
 import io.holdfast.server.service.Backup;
 import io.holdfast.server.service.BackupForm;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +41,12 @@ public final class ScheduledBackups implements Duty {
   private final EarlyDeletion early = new EarlyDeletion();
   private volatile BackupCounters counters = new BackupCounters(0, 0, 0, 0, 0, 0);
   private volatile List<BackupsResource.BackupFile> files = List.of();
+  private volatile List<String> corrupt = List.of();
+  private volatile String lastFileName = "";
   private volatile boolean running;
+
+  /** Shared by all who ask meanwhile, so that a hanging file system queues only one task. */
+  private CompletableFuture<Void> listing = CompletableFuture.completedFuture(null);
 
   ScheduledBackups(
       MemberContext member,
@@ -91,18 +99,42 @@ public final class ScheduledBackups implements Duty {
     return running;
   }
 
-  BackupsResource.BackupPlan describe() {
+  /**
+   * Describes the files that exist now, or fails with an {@link UncheckedIOException}. While a
+   * backup occupies the worker, they are those of the last listing.
+   */
+  synchronized CompletionStage<BackupsResource.BackupPlan> describe() {
+    if (running) {
+      return CompletableFuture.completedStage(plan());
+    }
+    if (listing.isDone()) {
+      listing = CompletableFuture.runAsync(this::listFilesUnchecked, workers);
+    }
+    return listing.thenApply(listed -> plan());
+  }
+
+  private BackupsResource.BackupPlan plan() {
     BackupCounters now = counters;
+    List<BackupsResource.BackupFile> present = files;
+    boolean hasLast = !present.isEmpty() && present.get(0).name().equals(lastFileName);
     return new BackupsResource.BackupPlan(
         schedule.directory().toString(),
         schedule.intervalMillis(),
         schedule.keep(),
         now.failedTotal(),
-        now.succeededTotal() == 0 ? null : now.lastSizeBytes(),
-        files);
+        hasLast ? now.lastSizeBytes() : null,
+        present);
   }
 
-  private void listFiles(List<String> corrupt) throws IOException {
+  private void listFilesUnchecked() {
+    try {
+      listFiles();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void listFiles() throws IOException {
     files =
         directory.list().stream()
             .map(
@@ -120,7 +152,7 @@ public final class ScheduledBackups implements Duty {
     try {
       long newest = directory.newestMillis().orElse(0L);
       counters = new BackupCounters(0, 0, newest, 0, 0, 0);
-      listFiles(List.of());
+      listFiles();
     } catch (IOException e) {
       LOGGER.log(
           System.Logger.Level.WARNING,
@@ -160,7 +192,8 @@ public final class ScheduledBackups implements Duty {
       long nowMillis = member.environment().wallMillis();
       BackupDirectory.Saved saved = save(backup, nowMillis);
       BackupDirectory.Retention retention = directory.retain(schedule.keep());
-      listFiles(retention.damaged());
+      corrupt = retention.damaged();
+      listFiles();
       long duration = member.nanoTime() - start;
       BackupCounters before = counters;
       counters =
@@ -171,6 +204,7 @@ public final class ScheduledBackups implements Duty {
               saved.sizeBytes(),
               duration,
               retention.kept());
+      lastFileName = saved.fileName();
       running = false;
       report(saved, retention, duration);
     } catch (IOException | RuntimeException e) {

@@ -17,7 +17,7 @@ import io.holdfast.server.member.duty.Duty;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.mvcc.CommittedRevision;
 import io.holdfast.server.mvcc.MvccStore;
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,7 @@
-package io.holdfast.server.rest;
+package io.holdfast.server.console;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.server.rest.http.PlainText;
 import io.holdfast.server.snapshot.Sha256;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -23,7 +24,7 @@ import java.util.regex.Pattern;
  * Serves the web console: static files that call the REST API. Each file is read when it is first
  * requested.
  */
-final class ConsolePages {
+public final class ConsolePages {
   private static final String ROOT = "/console/";
   private static final Pattern NAME = Pattern.compile("[a-z]+\\.(html|css|svg|js)");
 
@@ -69,7 +70,7 @@ final class ConsolePages {
 
   private record Page(ByteString bytes, String digest) {}
 
-  void addTo(Router router) {
+  public void addTo(Router router) {
     router.routeWithRegex("/").handler(ConsolePages::lead);
     router.route("/console").handler(this::handle);
     router.route(ROOT + "*").handler(this::handle);
@@ -120,8 +121,7 @@ final class ConsolePages {
   private static boolean exists(String name) {
     return name.equals(VERSION)
         || LIBRARY.containsKey(name)
-        || (NAME.matcher(name).matches()
-            && ConsolePages.class.getResource("console/" + name) != null);
+        || (NAME.matcher(name).matches() && ConsolePages.class.getResource(name) != null);
   }
 
   private static void send(
@@ -159,7 +159,7 @@ final class ConsolePages {
   }
 
   private static byte[] resource(String name) throws IOException {
-    String path = LIBRARY.getOrDefault(name, "console/" + name);
+    String path = LIBRARY.getOrDefault(name, name);
     try (InputStream file = ConsolePages.class.getResourceAsStream(path)) {
       return file.readAllBytes();
     }

@@ -1,4 +1,4 @@
-package io.holdfast.server.rest;
+package io.holdfast.server.console;
 
 import io.holdfast.server.token.OpenIdOptions;
 import io.holdfast.server.token.OpenIdTokens;
@@ -26,7 +26,7 @@ public class ConsoleSso {
   private static final String REVOCATION = "revocation_endpoint";
   private static final String END_SESSION = "end_session_endpoint";
 
-  /** The route order: after {@link AccessControl}, before {@link ConsolePages}. */
+  /** The route order: after {@code AccessControl}, before {@link ConsolePages}. */
   private static final int ORDER = -1;
 
   /**

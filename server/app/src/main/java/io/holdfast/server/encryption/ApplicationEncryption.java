@@ -2,13 +2,13 @@ package io.holdfast.server.encryption;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
+import io.holdfast.server.configuration.extension.ApplicationStep;
+import io.holdfast.server.configuration.extension.EncryptionService;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.member.replica.MemberContext;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.ApplicationStep;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.service.EncryptionService;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 

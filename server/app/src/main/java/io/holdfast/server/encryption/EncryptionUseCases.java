@@ -81,7 +81,7 @@ public final class EncryptionUseCases {
               auth.isUnrestricted(caller) || auth.isRoot(caller)
                   ? all
                   : all.stream()
-                      .flatMap(range -> auth.readableParts(caller, range).stream())
+                      .flatMap(range -> auth.readableParts(auth.asPlanner(caller), range).stream())
                       .toList());
         });
   }

@@ -7,6 +7,7 @@ import io.holdfast.server.backend.StoreErasure;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.member.TemporaryCopy;
 import io.holdfast.server.member.opening.MemberFiles;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
@@ -16,6 +17,7 @@ import io.holdfast.server.service.Response;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,9 +57,11 @@ public final class Eraser {
 
   private final Replica replica;
   private final MemberContext member;
+  private final List<TemporaryCopy> copies;
   private final ExecutorService thread;
 
-  Eraser(Replica replica, ExecutorService thread) {
+  Eraser(Replica replica, List<TemporaryCopy> copies, ExecutorService thread) {
+    this.copies = copies;
     this.replica = replica;
     this.member = replica.context();
     this.thread = thread;
@@ -93,11 +97,13 @@ public final class Eraser {
     eraseWal(files).ifPresent(why -> remaining.put(files.directory().wal(), why));
     try {
       files.snapshots().discardPart();
-      remaining.putAll(
-          RemainingFiles.find(
-              member.environment().disk(), member.config().dataDirectory(), files.directory()));
+      for (TemporaryCopy copy : copies) {
+        copy.erase();
+      }
+      remaining.putAll(RemainingFiles.find(member.environment().disk(), files.directory()));
     } catch (IOException e) {
-      remaining.put(member.config().dataDirectory(), "it cannot be read (" + e + "); fix that");
+      remaining.put(
+          member.config().dataDirectory(), "it cannot be read or cleaned up (" + e + "); fix that");
     }
     LOGGER.log(
         remaining.isEmpty() ? System.Logger.Level.INFO : System.Logger.Level.WARNING,

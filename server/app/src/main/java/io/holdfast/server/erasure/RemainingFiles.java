@@ -20,8 +20,7 @@ final class RemainingFiles {
   private RemainingFiles() {}
 
   /** Returns the cause and the remedy for each file. */
-  static Map<Path, String> find(Disk disk, Path dataDirectory, DataDirectory directory)
-      throws IOException {
+  static Map<Path, String> find(Disk disk, DataDirectory directory) throws IOException {
     Map<Path, String> found = new LinkedHashMap<>();
     for (String name : disk.list(directory.wal())) {
       if (SetAside.isSetAside(name)) {
@@ -37,13 +36,6 @@ final class RemainingFiles {
                 : "it is a snapshot in transfer, or a copy that the member did not make; erase again"
                     + " after the transfer, or delete the copy");
       }
-    }
-    Path scratch = dataDirectory.resolve("rehearsal");
-    if (disk.exists(scratch)) {
-      found.put(
-          scratch,
-          "a restore verification keeps a copy of the WAL archive there; erase again after it has"
-              + " finished, or delete the directory if verification is disabled");
     }
     return found;
   }

@@ -34,9 +34,9 @@ import io.holdfast.server.mvcc.PairVisitor;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.ResultMeter;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.Preview.Finding;
-import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.service.WriteFinding;
+import io.holdfast.server.service.WriteFinding.Kind;
 import io.holdfast.server.watch.WatcherObserver;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -229,11 +229,12 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
     TenantGrowth earlier =
         new TenantGrowth(
             preview.use("keys " + prefix, growth.keys()),
+            preview.use("types " + prefix, growth.types()),
             preview.use("bytes " + prefix, growth.bytes()));
     exceeded(tenant, earlier, growth)
         .map(quota -> quota == EtcdError.QUOTA_OF_KEYS ? "keys" : "bytes")
         .map(unit -> "the tenant would exceed its quota of " + unit)
-        .ifPresent(cause -> preview.add(Finding.refusal(Kind.QUOTA, prefix, cause)));
+        .ifPresent(cause -> preview.add(WriteFinding.refusal(Kind.QUOTA, prefix, cause)));
   }
 
   /**
@@ -261,7 +262,7 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
   private boolean mayLackRoom(Tenant tenant, Operation operation) {
     TenantGrowth growth = TenantGrowth.of(operation, tenant, TenantGrowth.Present.NOTHING);
     boolean limited =
-        (tenant.quotas().keys() > 0 && growth.keys() > 0)
+        (tenant.quotas().keys() > 0 && (growth.keys() > 0 || growth.types() > 0))
             || (tenant.quotas().bytes() > 0 && growth.bytes() > 0);
     return (limited && !usage(tenant).countEnded().isDone())
         || exceeded(tenant, TenantGrowth.NONE, growth).isPresent();
@@ -314,7 +315,9 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
    */
   private Optional<EtcdError> exceeded(Tenant tenant, TenantGrowth earlier, TenantGrowth growth) {
     TenantUsage usage = usage(tenant);
-    if (exceeds(tenant.quotas().keys(), usage.keys(), earlier.keys(), growth.keys())) {
+    // A client can write a content type without its key, so their number has the same limit.
+    if (exceeds(tenant.quotas().keys(), usage.keys(), earlier.keys(), growth.keys())
+        || exceeds(tenant.quotas().keys(), usage.types(), earlier.types(), growth.types())) {
       return Optional.of(EtcdError.QUOTA_OF_KEYS);
     }
     return exceeds(tenant.quotas().bytes(), usage.bytes(), earlier.bytes(), growth.bytes())
@@ -442,13 +445,17 @@ final class QuotaEnforcer implements AppliedListener, WatcherObserver, ReadCheck
   }
 
   private static void changed(TenantUsage usage, long revision, Event event) {
-    Optional<Event.Replaced> before = event.replaced();
-    boolean isPut = event.type() == EventType.PUT;
-    long keys = (isPut ? 1L : 0L) - (before.isPresent() ? 1L : 0L);
-    long bytes =
-        (isPut ? TenantCount.size(event.keyValue()) : 0)
-            - before.map(Event.Replaced::sizeBytes).orElse(0L);
-    usage.changed(revision, keys, bytes);
+    byte[] key = event.keyValue().key();
+    TenantGrowth added =
+        event.type() == EventType.PUT
+            ? TenantGrowth.ofKey(key, TenantCount.size(event.keyValue()))
+            : TenantGrowth.NONE;
+    TenantGrowth removed =
+        event
+            .replaced()
+            .map(before -> TenantGrowth.ofKey(key, before.sizeBytes()))
+            .orElse(TenantGrowth.NONE);
+    usage.changed(revision, added.minus(removed));
   }
 
   @Override

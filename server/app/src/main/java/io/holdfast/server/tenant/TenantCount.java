@@ -7,16 +7,17 @@ import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.PairVisitor;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.ResultMeter;
-import java.util.LongSummaryStatistics;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
  * A tenant's usage at one revision.
  *
- * @param bytes the total size of keys and values
+ * @param keys the number of keys, without those that hold a content type
+ * @param types the number of keys that hold a content type
+ * @param bytes the total size of all keys and values
  */
-record TenantCount(long revision, long keys, long bytes) {
+record TenantCount(long revision, long keys, long types, long bytes) {
 
   private static final int TRIES = 100;
 
@@ -43,11 +44,11 @@ record TenantCount(long revision, long keys, long bytes) {
 
   private static TenantCount at(
       long revision, KeyRange all, BiConsumer<RangeQuery, ResultMeter> store) {
-    LongSummaryStatistics sizes = new LongSummaryStatistics();
+    TenantGrowth[] sum = {TenantGrowth.NONE};
     store.accept(
         RangeQuery.builder(all).revision(revision).build(),
-        PairVisitor.of(pair -> sizes.accept(size(pair))));
-    return new TenantCount(revision, sizes.getCount(), sizes.getSum());
+        PairVisitor.of(pair -> sum[0] = sum[0].plus(TenantGrowth.ofKey(pair.key(), size(pair)))));
+    return new TenantCount(revision, sum[0].keys(), sum[0].types(), sum[0].bytes());
   }
 
   /** Returns the size of a key and its value. */

@@ -1,10 +1,10 @@
 package io.holdfast.server.tenant;
 
 import io.holdfast.server.auth.Tenant;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
+import io.holdfast.server.configuration.extension.ApplicationStep;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.member.replica.MemberContext;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.ApplicationStep;
 
 /**
  * When an application is deleted, deletes the tenants whose prefixes lie in its layers. It also

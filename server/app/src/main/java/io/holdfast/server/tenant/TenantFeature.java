@@ -2,14 +2,15 @@ package io.holdfast.server.tenant;
 
 import io.grpc.BindableService;
 import io.holdfast.api.holdfastpb.TenantsGrpc;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
 import io.holdfast.server.grpc.GrpcFeature;
 import io.holdfast.server.grpc.Rpc;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.Replica;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.member.usecase.ReadCheck;
 import io.holdfast.server.member.usecase.WatchCheck;
 import io.holdfast.server.ops.MetricSource;
+import io.holdfast.server.service.RoleDependents;
 import io.holdfast.server.service.WritePhase;
 import java.util.List;
 
@@ -39,6 +40,7 @@ public final class TenantFeature implements GrpcFeature {
     TenantUseCases tenants = new TenantUseCases(context, quotas);
     context.add(TenantUseCases.class, tenants);
     context.add(ApplicationDeletion.Part.class, new TenantDeletion(context.member(), tenants));
+    context.add(RoleDependents.class, tenants::ownedBy);
     context.add(BindableService.class, new TenantsGrpcService(tenants));
   }
 

@@ -7,11 +7,11 @@ import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.reserved.CompanionKey;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.function.Consumer;
 
 /**
@@ -19,10 +19,11 @@ import java.util.function.Consumer;
  * that adds most. The keys that a branch replaces or deletes are subtracted.
  *
  * @param keys negative if more are deleted than created
+ * @param types the same for the keys that hold a content type, which {@code keys} leaves out
  * @param bytes the total size of keys and values; negative if it shrinks
  */
-record TenantGrowth(long keys, long bytes) {
-  static final TenantGrowth NONE = new TenantGrowth(0, 0);
+record TenantGrowth(long keys, long types, long bytes) {
+  static final TenantGrowth NONE = new TenantGrowth(0, 0, 0);
 
   /** Visits the current key-value pairs of a range. */
   @FunctionalInterface
@@ -41,8 +42,19 @@ record TenantGrowth(long keys, long bytes) {
     return new Walk(tenant, present).branch(branch, new KeyRangeSet());
   }
 
-  private TenantGrowth plus(TenantGrowth other) {
-    return new TenantGrowth(keys + other.keys, bytes + other.bytes);
+  /** Returns what one new key adds, given the size of the key and its value. */
+  static TenantGrowth ofKey(byte[] key, long bytes) {
+    return CompanionKey.owner(key).isPresent()
+        ? new TenantGrowth(0, 1, bytes)
+        : new TenantGrowth(1, 0, bytes);
+  }
+
+  TenantGrowth plus(TenantGrowth other) {
+    return new TenantGrowth(keys + other.keys, types + other.types, bytes + other.bytes);
+  }
+
+  TenantGrowth minus(TenantGrowth other) {
+    return new TenantGrowth(keys - other.keys, types - other.types, bytes - other.bytes);
   }
 
   /**
@@ -95,7 +107,9 @@ record TenantGrowth(long keys, long bytes) {
       around.addAll(ofSuccess);
       around.addAll(ofFailure);
       return new TenantGrowth(
-          Math.max(success.keys(), failure.keys()), Math.max(success.bytes(), failure.bytes()));
+          Math.max(success.keys(), failure.keys()),
+          Math.max(success.types(), failure.types()),
+          Math.max(success.bytes(), failure.bytes()));
     }
 
     private TenantGrowth put(Command.Put put, KeyRangeSet own) {
@@ -104,24 +118,24 @@ record TenantGrowth(long keys, long bytes) {
         return NONE;
       }
       long size = (long) put.key().bytes().length + put.value().length;
-      return remove(key, own).plus(new TenantGrowth(1, size));
+      return remove(key, own).plus(ofKey(put.key().bytes(), size));
     }
 
     private TenantGrowth remove(KeyRange range, KeyRangeSet own) {
       if (!range.overlaps(tenant.keys())) {
         return NONE;
       }
-      LongSummaryStatistics sizes = new LongSummaryStatistics();
+      TenantGrowth[] sum = {NONE};
       present.forEach(
           withinTenant(range),
           pair -> {
             Key key = Key.of(pair.key());
             if (written.stream().noneMatch(keys -> keys.contains(key))) {
-              sizes.accept(TenantCount.size(pair));
+              sum[0] = sum[0].minus(ofKey(pair.key(), TenantCount.size(pair)));
             }
           });
       own.add(range);
-      return new TenantGrowth(-sizes.getCount(), -sizes.getSum());
+      return sum[0];
     }
 
     /** Returns the tenant's part of a range that overlaps its keys. */

@@ -30,7 +30,10 @@ public record TenantStats(
         "holdfast_tenant_bytes",
         "Size of the tenant's live keys and values, in bytes.",
         TenantStats::bytes);
-    rows.gauge("holdfast_tenant_watches", "Watches.", TenantStats::watches);
+    rows.gauge(
+        "holdfast_tenant_watches",
+        "Number of the tenant's watches on this member.",
+        TenantStats::watches);
     rows.gauge(
         "holdfast_tenant_leases",
         "Number of the tenant's leases granted by this member.",

@@ -29,8 +29,7 @@ final class TenantUsage {
   private CompletableFuture<Void> countEnded = CompletableFuture.completedFuture(null);
   private int counts;
   private long countedRevision;
-  private long keys;
-  private long bytes;
+  private TenantGrowth used = TenantGrowth.NONE;
   private double requestsAllowed = -1;
   private long allowedNanos;
   private final AtomicLong watches = new AtomicLong();
@@ -44,15 +43,14 @@ final class TenantUsage {
    */
   private long leasesLeft;
 
-  private record Change(long revision, long keys, long bytes) {}
+  private record Change(long revision, TenantGrowth growth) {}
 
   /** Records the change in keys and bytes at a revision. */
-  synchronized void changed(long revision, long keysMore, long bytesMore) {
+  synchronized void changed(long revision, TenantGrowth growth) {
     if (state == State.COUNTING) {
-      waiting.add(new Change(revision, keysMore, bytesMore));
+      waiting.add(new Change(revision, growth));
     } else if (state == State.KNOWN && revision > countedRevision) {
-      keys += keysMore;
-      bytes += bytesMore;
+      used = used.plus(growth);
     }
   }
 
@@ -101,10 +99,9 @@ final class TenantUsage {
       return;
     }
     state = State.KNOWN;
-    keys = found.keys();
-    bytes = found.bytes();
+    used = new TenantGrowth(found.keys(), found.types(), found.bytes());
     countedRevision = found.revision();
-    waiting.forEach(change -> changed(change.revision(), change.keys(), change.bytes()));
+    waiting.forEach(change -> changed(change.revision(), change.growth()));
     waiting.clear();
   }
 
@@ -124,12 +121,17 @@ final class TenantUsage {
 
   /** Returns the number of keys, or 0 until they are counted. */
   synchronized long keys() {
-    return state == State.KNOWN ? keys : 0;
+    return state == State.KNOWN ? used.keys() : 0;
+  }
+
+  /** Returns the number of content types, or 0 until they are counted. */
+  synchronized long types() {
+    return state == State.KNOWN ? used.types() : 0;
   }
 
   /** Returns the total size of keys and values, or 0 until they are counted. */
   synchronized long bytes() {
-    return state == State.KNOWN ? bytes : 0;
+    return state == State.KNOWN ? used.bytes() : 0;
   }
 
   /**

@@ -49,6 +49,14 @@ public final class TenantUseCases {
         .thenCompose(response -> others.awaitCurrent().thenApply(missing -> response));
   }
 
+  /** Describes the tenants that a role owns. */
+  List<String> ownedBy(String role) {
+    return member.applier().auth().tenants().byName().values().stream()
+        .filter(tenant -> tenant.owner().equals(role))
+        .map(tenant -> "tenant " + tenant.name())
+        .toList();
+  }
+
   /** Lists tenants by name. Users other than root see those that they own. */
   public CompletionStage<Response<List<TenantStats>>> list(Caller caller) {
     return list(caller, new byte[0]);

@@ -5,6 +5,9 @@ import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.extension.Audiences;
+import io.holdfast.server.configuration.extension.Notice;
+import io.holdfast.server.configuration.extension.Notice.Candidate;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.input.WebhookProgress;
 import io.holdfast.server.input.WebhookProgress.Failures;
@@ -14,8 +17,6 @@ import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.WriteRequest;
-import io.holdfast.server.member.usecase.Notice;
-import io.holdfast.server.member.usecase.Notice.Candidate;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
@@ -52,6 +53,10 @@ final class Delivery {
   private final Sender sender;
   private final KeyValue definition;
   private final Webhook hook;
+
+  /** The application whose events the webhook receives; empty for all. */
+  private final Optional<ApplicationKeys> audience;
+
   private final Schedule schedule;
   private final NavigableSet<Candidate> batch = new TreeSet<>(ORDER);
 
@@ -69,6 +74,9 @@ final class Delivery {
    */
   private boolean retriesFirst = true;
 
+  /** Whether every message up to {@link #scannedRevision} is delivered, and that is stored. */
+  private boolean idle;
+
   private boolean waiting;
   private boolean stopped;
 
@@ -80,6 +88,8 @@ final class Delivery {
     this.sender = sender;
     this.definition = definition;
     this.hook = hook;
+    this.audience =
+        Optional.of(hook.target()).filter(target -> !target.isEmpty()).map(ApplicationKeys::of);
     PinnedView view = PinnedView.of(member.store());
     Optional<KeyValue> pair = view.versionAt(progressKey(), view.revision());
     long storedRevision = pair.map(KeyValue::modRevision).orElse(0L);
@@ -131,11 +141,24 @@ final class Delivery {
     stopped = true;
   }
 
+  /**
+   * Passes the revisions after {@code since}, up to {@code until}, if they have no message for this
+   * webhook. Returns true if it has done so, and nothing is left to send or store.
+   */
+  boolean skip(long since, long until, Audiences news) {
+    if (!idle || scannedRevision < since || audience.isEmpty() || news.includes(audience.get())) {
+      return false;
+    }
+    scannedRevision = Math.max(scannedRevision, until);
+    return true;
+  }
+
   /** Sends the next message or stores the progress, unless a request or write is in flight. */
   void advance() {
     if (waiting || stopped) {
       return;
     }
+    idle = false;
     try {
       if (unsavedAttempts < BATCH_MAX && schedule.mayAttempt(now())) {
         sendOne();
@@ -149,6 +172,7 @@ final class Delivery {
     if (!waiting) {
       save();
     }
+    idle &= !waiting;
   }
 
   private void sendOne() {
@@ -231,12 +255,11 @@ final class Delivery {
     if (batch.isEmpty()) {
       scannedRevision = view.revision();
       schedule.foundNoMessage(now());
+      idle = schedule.progress().failures().waiting().isEmpty();
     }
   }
 
   private void scan(PinnedView view, long fromRevision, Consumer<Candidate> found) {
-    Optional<ApplicationKeys> audience =
-        Optional.of(hook.target()).filter(target -> !target.isEmpty()).map(ApplicationKeys::of);
     for (Notice.Source source : context.useCases().extensions().all(Notice.Source.class)) {
       source.scan(view, fromRevision, audience, found);
     }

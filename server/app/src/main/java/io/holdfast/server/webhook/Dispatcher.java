@@ -1,5 +1,8 @@
 package io.holdfast.server.webhook;
 
+import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.configuration.extension.Audiences;
+import io.holdfast.server.configuration.extension.Notice;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.Webhook;
@@ -35,6 +38,12 @@ final class Dispatcher implements Duty {
   private final Sender sender = new Sender();
   private final AtomicBoolean running = new AtomicBoolean();
   private final Map<Key, Delivery> deliveries = new ConcurrentHashMap<>();
+
+  /** The revision of the definitions that the deliveries were opened for; 0 if incomplete. */
+  private long listedRevision;
+
+  /** The revision at which the deliveries were last advanced. */
+  private long advancedRevision;
 
   Dispatcher(FeatureContext context) {
     this.context = context;
@@ -76,24 +85,55 @@ final class Dispatcher implements Duty {
 
   private void advance() {
     try {
-      Map<Key, Long> revisions =
-          definitions().stream()
-              .collect(Collectors.toMap(pair -> Key.of(pair.key()), KeyValue::modRevision));
-      deliveries.forEach(
-          (key, delivery) -> {
-            if (delivery.modRevision() != revisions.getOrDefault(key, 0L)) {
-              deliveries.remove(key).stop();
-            }
-          });
-      revisions
-          .keySet()
-          .forEach(key -> deliveries.computeIfAbsent(key, first -> open(key).orElse(null)));
-      deliveries.values().forEach(Delivery::advance);
+      PinnedView view = PinnedView.of(member.store());
+      if (deliveries.isEmpty()
+          || !member.node().status().isLeader()
+          || !Precondition.unchanged(List.of(DEFINITIONS.range()), listedRevision)
+              .holdsIn(view.store())) {
+        listedRevision = 0;
+        updateDeliveries();
+        listedRevision = view.revision();
+      }
+      long since = advancedRevision;
+      advancedRevision = view.revision();
+      Optional<Audiences> news = audiencesAfter(since, view);
+      for (Delivery delivery : deliveries.values()) {
+        if (news.isEmpty() || !delivery.skip(since, view.revision(), news.get())) {
+          delivery.advance();
+        }
+      }
     } catch (RuntimeException failure) {
       warn(failure);
     } finally {
       running.set(false);
     }
+  }
+
+  /** Returns empty if they are unknown. Each delivery then scans the store, and notes a failure. */
+  private Optional<Audiences> audiencesAfter(long revision, PinnedView view) {
+    try {
+      return Optional.of(
+          new Audiences(
+              context.useCases().extensions().all(Notice.Source.class), view, revision + 1));
+    } catch (RuntimeException failure) {
+      warn(failure);
+      return Optional.empty();
+    }
+  }
+
+  private void updateDeliveries() {
+    Map<Key, Long> revisions =
+        definitions().stream()
+            .collect(Collectors.toMap(pair -> Key.of(pair.key()), KeyValue::modRevision));
+    deliveries.forEach(
+        (key, delivery) -> {
+          if (delivery.modRevision() != revisions.getOrDefault(key, 0L)) {
+            deliveries.remove(key).stop();
+          }
+        });
+    revisions
+        .keySet()
+        .forEach(key -> deliveries.computeIfAbsent(key, first -> open(key).orElse(null)));
   }
 
   private Optional<Delivery> open(Key key) {

@@ -4,10 +4,10 @@ import com.google.common.base.Ascii;
 import com.google.common.hash.Hashing;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.Reach;
+import io.holdfast.server.configuration.extension.Notice;
+import io.holdfast.server.configuration.model.SkippedApproval;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.input.Webhook.TextFormat;
-import io.holdfast.server.member.usecase.Notice;
-import io.holdfast.server.member.usecase.SkippedApproval;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -125,14 +125,11 @@ final class Message {
             + " in "
             + (profiles.contains("") ? "all profiles" : quoted(String.join(", ", profiles)));
     String draft = quoted(notice.draft()) + " for " + where;
-    String reviewed =
-        notice.draft().isEmpty()
-            ? "A new list of the shared layers of " + quoted(notice.application().application())
-            : "The draft " + draft;
+
     String headline =
         switch (notice.event()) {
-          case Webhook.APPROVAL -> reviewed + " needs approval.";
-          case Webhook.APPROVED -> reviewed + " was approved.";
+          case Webhook.APPROVAL -> "The draft " + draft + " needs approval.";
+          case Webhook.APPROVED -> "The draft " + draft + " was approved.";
           case Webhook.APPROVAL_SKIPPED ->
               (notice.draft().isEmpty() ? "A change of " + where : "The rollout " + draft)
                   + " has skipped its approval.";

@@ -4,13 +4,13 @@ import com.google.common.collect.Iterables;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.ServerFeature;
 import io.holdfast.server.member.duty.Duty;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.ops.MetricSource;
@@ -51,7 +51,7 @@ public final class WebhookFeature implements ServerFeature {
         one -> one.progress().error().isEmpty() ? 0 : 1);
     rows.gauge(
         "holdfast_webhook_disabled",
-        "Whether a webhook is disabled because its receiver responded with 410 (1) or not (0).",
+        "Whether a webhook is disabled, after status 410 or in a restored copy (1) or not (0).",
         one -> one.progress().failures().disabled() ? 1 : 0);
     rows.gauge(
         "holdfast_webhook_waiting_messages",

@@ -1,7 +1,7 @@
 // The changes, rollouts and restarts of all applications that the user may read, each with its undo.
 import * as api from './api.js';
 import {badge, bar, button, count, element, field, form, input, note, select, submit, time} from './dom.js';
-import {every, livePart} from './live.js';
+import {livePart} from './live.js';
 import {DEFAULT_PREFIX, addressOf, placeOf} from './places.js';
 import {changeTable, distinctChanges} from './plan.js';
 import {draftsChanged, referenceOf, rolloutLink, stateBadge} from './rollouts.js';
@@ -24,13 +24,13 @@ import {undo as undoRevision} from './timeline.js';
 
 /**
  * @typedef {object} Entry
- * @property {'change' | 'rollout' | 'restart'} kind
+ * @property {'change' | 'rollout' | 'restart' | 'deletion'} kind
  * @property {string} prefix
  * @property {string} application
  * @property {Details} details
  * @property {number} omittedChanges
- * @property {{name: string, draftId: string, state: string, startedAt: string, restart: boolean, restarting: boolean, awaitingRestart: number,
- *   reason?: string}} [rollout]
+ * @property {{name: string, draftId: string, state: string, startedAt: string, restart: boolean, automatic: boolean, dueAt?: string,
+ *   status: {label: {text: string}, remarks: string[], problems: string[]}, reason?: string}} [rollout]
  * @property {{user: string, reason?: string}} [approvalSkipped]
  * @property {{kind: 'revert' | 'abort' | 'rollback' | 'none', note?: string}} undo
  */
@@ -40,7 +40,6 @@ import {undo as undoRevision} from './timeline.js';
 
 const ENTRIES_PER_PAGE = 20;
 const UNFOLDED_ROWS = 5;
-const POLL_MILLIS = 10_000;
 const CUSTOM = 'custom';
 const PERIODS = {'': 'Any time', '15m': 'Last 15 minutes', '1h': 'Last hour', '24h': 'Last 24 hours', '7d': 'Last 7 days', [CUSTOM]: 'From … to …'};
 
@@ -71,8 +70,6 @@ export function activityPage(name, signal) {
       bar(shown.length > 0 && turn('Newer', shown.slice(0, -1)), nextPageToken && turn('Older', [...shown, nextPageToken])),
     ];
   });
-  // Few users may watch the keys that hold rollouts.
-  every(POLL_MILLIS, () => tokens.length === 0 && part.refresh(), signal);
   return [element('h1', {}, 'Activity'), periodForm(chosen => {
     period = chosen;
     tokens = [];
@@ -129,13 +126,16 @@ function entryItem(entry, refresh) {
   return element('li', {class: 'card'},
     bar(element('strong', {}, details.time ? time(details.time) : 'Unknown time'), details.layers.map(layerLink),
       element('span', {class: 'grow'}, title(entry), details.user && [' by ', element('strong', {}, details.user)],
+        rollout?.automatic && ' automatically', rollout && rollout.status.label.text !== rollout.state.replace('-', ' ') && [' ', stateBadge(rollout)],
         approvalSkipped && [' ', badge('approval skipped', 'bad')]),
       undo.kind !== 'none' && button('Undo', () => startUndo(entry).finally(refresh), {'aria-label': `Undo ${subject}`})),
     details.message && element('p', {class: 'prose message'}, details.message),
     note(`Revision ${details.revision}`, details.origin && ` · ${details.origin}`,
-      rollout && kind === 'rollout' && [' · started ', time(rollout.startedAt), rollout.restart && ' with restarts']),
+      rollout && kind === 'rollout' && [' · started ', time(rollout.startedAt), rollout.restart && ' with restarts'],
+      rollout?.dueAt && [' · temporary until ', time(rollout.dueAt)]),
     rollout?.reason && note(`Reason: ${rollout.reason}`),
-    details.problems.map(text => element('p', {class: 'notice bad'}, text)),
+    rollout?.status.remarks.map(text => element('p', {class: 'notice warn'}, text)),
+    [...details.problems, ...rollout?.status.problems ?? []].map(text => element('p', {class: 'notice bad'}, text)),
     changes.length > 0 ? changeTable(changes, {prefix, application}, UNFOLDED_ROWS)
       : details.keys.length > 0 && note('Keys: ', element('span', {class: 'key'}, shownName(details.keys.join(', ')))),
     omittedChanges > 0 && note(`The application’s history has ${count(omittedChanges, 'more change')}.`),
@@ -149,11 +149,11 @@ const layerLink = layer => element('a', {href: addressOf('history-of', placeOf(l
 /** @param {Entry} entry */
 function title({kind, rollout}) {
   if (!rollout) {
-    return 'Change';
+    return kind === 'deletion' ? 'Application deleted' : 'Change';
   }
   const link = rolloutLink(rollout);
   link.className = 'inline';
-  return [kind === 'restart' ? 'Restart ' : 'Rollout ', link, ' ', stateBadge(rollout)];
+  return [kind === 'restart' ? 'Restart ' : 'Rollout ', link, ` ${rollout.state.replace('-', ' ')}`];
 }
 
 /**

@@ -1,5 +1,7 @@
 // The member's HTTP API, and signing in to it.
 import {ask, button, element, field, fill, input, note, problem, say} from './dom.js';
+import {explained} from './errors.js';
+import * as session from './session.js';
 import * as sso from './sso.js';
 
 /** The JSON gateway follows etcd's protocol, in which these fixed texts identify the errors. The REST API has a `type` instead. */
@@ -23,7 +25,7 @@ class Refusal extends Error {
   constructor(status, body) {
     const type = body.reason ?? body.type?.split(':').at(-1) ?? GATEWAY_ERRORS.get(body.message);
     const parts = [TITLES[type] ?? body.title ?? body.message, body.detail !== body.title && body.detail];
-    super(parts.filter(Boolean).join(': ') || `The request failed with HTTP status ${status}.`);
+    super(parts.filter(Boolean).map(explained).join(': ') || `The request failed with HTTP status ${status}.`);
     this.status = status;
     this.problem = body;
     this.type = type;
@@ -31,19 +33,34 @@ class Refusal extends Error {
   }
 }
 
+/** Whether a write may have been applied although its request failed. */
+export const isUnconfirmed = ({status}) => !(status < 500 || status === 501 || status === 507);
+
 /** The path at which a reverse proxy serves this member; empty without one. */
 const PREFIX = new URL('..', import.meta.url).pathname.slice(0, -1);
 // Clusters behind one proxy share the origin's storage.
 const TOKEN = `holdfast-token${PREFIX}`;
 const KEYS_MAX = 10_000;
 const WARNING_MILLIS = 20_000;
+const READ_MILLIS = 30_000;
+const WRITE_MILLIS = 120_000;
+const SIGN_OUT_MILLIS = 10_000;
+
+/** Resolves once the whole response has arrived, or with `isStream` its headers. */
+async function receive(path, {isStream, ...options}) {
+  // no-store: values must not stay in the browser's cache on disk.
+  const answer = await fetch(location.origin + PREFIX + path, {...options, cache: 'no-store'});
+  return (isStream && answer.ok) || answer.status === 204 ? answer : new Response(await answer.arrayBuffer(), answer);
+}
 
 async function send(path, options, token) {
   const headers = {'Holdfast-Masks': 'true', ...options.headers, ...(token && {Authorization: `Bearer ${token}`})};
-  // no-store: values must not stay in the browser's cache on disk.
-  const answer = await fetch(location.origin + PREFIX + path, {...options, headers, cache: 'no-store'}).catch(() => {
-    throw new Refusal(503, {title: 'The member is unreachable.'});
-  });
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), options.timeoutMillis ?? (options.method ? WRITE_MILLIS : READ_MILLIS));
+  const signal = AbortSignal.any([timeout.signal, options.signal].filter(Boolean));
+  const answer = await receive(path, {...options, headers, signal}).catch(() => {
+    throw new Refusal(503, {title: timeout.signal.aborted ? 'The member did not respond in time.' : 'The member is unreachable.'});
+  }).finally(() => clearTimeout(timer));
   if (!answer.ok) {
     const isJson = answer.headers.get('Content-Type')?.includes('json');
     throw new Refusal(answer.status, isJson ? await answer.json() : {title: (await answer.text()).slice(0, 200)});
@@ -69,9 +86,12 @@ function ssoOffer(settings) {
     failure, note('Or use a password:'));
 }
 
+/** The token is stored only once its user is known, so that no request for the previous user can carry it. */
 async function authenticate(name, password) {
-  const answer = await send('/v3/auth/authenticate', posting({name, password}));
-  sessionStorage.setItem(TOKEN, (await answer.json()).token);
+  const {token} = await (await send('/v3/auth/authenticate', posting({name, password}))).json();
+  const {user} = await (await send(route('rights'), {}, token)).json();
+  sessionStorage.setItem(TOKEN, token);
+  await session.claim(user);
 }
 
 /** Settles once the session has its new token; the change revokes the old one. */
@@ -85,7 +105,7 @@ export async function changePassword(name, currentPassword, newPassword) {
 
 async function askToSignIn(reason) {
   const offer = await sso.loadSettings().then(ssoOffer, cause => problem(cause.message));
-  return ask('Sign in', 'Sign in', async data => {
+  const isDone = await ask('Sign in', 'Sign in', async data => {
     await authenticate(data.get('name'), data.get('password'));
     signingIn = undefined;
     window.dispatchEvent(new Event('signedin'));
@@ -93,10 +113,14 @@ async function askToSignIn(reason) {
   reason, offer,
   field('User', input('name', {autocomplete: 'username', required: true})),
   field('Password', input('password', {type: 'password', autocomplete: 'current-password', required: true})));
+  if (!isDone && session.isLocked()) {
+    session.discard();
+  }
+  return isDone;
 }
 
 /**
- * Resolves with whether the visitor has signed in. The page behind the dialog stays as it is.
+ * Resolves with whether the visitor has signed in. The page behind the dialog stays only for the user whose it is.
  *
  * @param reason elements that say why
  */
@@ -108,8 +132,11 @@ export function signIn(...reason) {
   return signingIn;
 }
 
-/** Completes a single sign-on that has led back to this page. */
-export async function finishSso() {
+/** Completes the sign-out or the single sign-on that has led to this page. */
+export async function resume() {
+  if (session.notice) {
+    signIn(problem(session.notice));
+  }
   const statusOf = token => send(route('rights'), {}, token).then(answer => answer.status, refusal => refusal.status);
   try {
     if (await sso.finish(statusOf)) {
@@ -124,11 +151,39 @@ export async function finishSso() {
   }
 }
 
-/** Returns the address that ends the session at the identity provider, if there is one. */
-export function signOut() {
+/** The member returns 401 for a token that has ended anyway. */
+const revoke = token => send(route('sign-out'), {method: 'POST', keepalive: true, timeoutMillis: SIGN_OUT_MILLIS}, token)
+  .catch(refusal => refusal.status === 401 || Promise.reject(refusal));
+
+/** Forgets and revokes the tab's tokens. Resolves with the address that ends the session at the identity provider, if there is one. */
+async function endSession() {
+  session.clear();
+  const tokens = [sessionStorage.getItem(TOKEN), ...sso.validTokens()].filter(Boolean);
   sessionStorage.removeItem(TOKEN);
-  return sso.end();
+  const logout = sso.end();
+  await Promise.all(tokens.map(revoke)).catch(failure =>
+    session.leaveNotice(`You are signed out of this tab, but your token may stay valid until it expires. ${failure.message}`));
+  return logout;
 }
+
+/** Tells the browser's other tabs who has signed out. */
+const tabs = new BroadcastChannel(`holdfast-sign-out${PREFIX}`);
+tabs.addEventListener('message', ({data: user}) => user && user === session.currentOwner() && endSession().then(() => location.reload()));
+
+export async function signOut() {
+  tabs.postMessage(session.currentOwner());
+  const logout = await endSession();
+  if (logout) {
+    location.assign(logout);
+  } else {
+    location.reload();
+  }
+}
+
+// The browser's Back button can restore a page from before another user signed in.
+let tokenAtLeaving;
+window.addEventListener('pagehide', () => { tokenAtLeaving = currentToken(); });
+window.addEventListener('pageshow', ({persisted}) => persisted && currentToken() !== tokenAtLeaving && session.discard());
 
 const currentToken = () => sso.token() ?? sessionStorage.getItem(TOKEN);
 export const hasPassword = () => !sso.token() && sessionStorage.getItem(TOKEN) !== null;
@@ -144,8 +199,26 @@ const attempt = (path, options, token) => send(path, options, token).catch(refus
   }
 });
 
+/** Resolves with whether the visitor has signed in again after the member rejected a token, or the lack of one. */
+function signInAgain(token) {
+  const cause = sso.token() && problem(sso.renewalFailure() ?? sso.REJECTED);
+  if (hasPassword()) {
+    // A member forgets a token at its restart, while the others still accept it.
+    revoke(token).catch(failure => console.warn('The expired token may not have been revoked.', failure));
+  }
+  sessionStorage.removeItem(TOKEN);
+  sso.forget();
+  const hint = token && session.lock() && ` Sign in as ${session.currentOwner()} to keep any unsaved edits. Otherwise they are discarded.`;
+  return signingIn ?? signIn(token && note('Your session has expired.', hint), cause);
+}
+
 async function request(path, options = {}) {
+  // Without a token, the member would take the owner of a locked page for a guest.
+  if (session.isLocked()) {
+    await signingIn;
+  }
   await sso.keepFresh();
+  await session.unlessCleared();
   let token = currentToken();
   let answer = await attempt(path, options, token);
   if (!answer && sso.token()) {
@@ -157,18 +230,18 @@ async function request(path, options = {}) {
       answer = await attempt(path, options, token);
     }
   }
+  if (!answer) {
+    await changingPassword;
+  }
+  await session.unlessCleared();
   if (answer) {
     return answer;
   }
-  await changingPassword;
   // Another request may have led to signing in while this one was under way.
-  if (!isSignedIn() || currentToken() === token) {
-    const cause = sso.token() && problem(sso.renewalFailure() ?? sso.REJECTED);
-    sessionStorage.removeItem(TOKEN);
-    sso.forget();
-    if (!await (signingIn ?? signIn(token && note('Your session has expired. Sign in again; unsaved edits are kept.'), cause))) {
-      throw new Refusal(401, {title: 'Sign in to continue.'});
-    }
+  const hasToken = (isSignedIn() && currentToken() !== token) || await signInAgain(token);
+  await session.unlessCleared();
+  if (!hasToken) {
+    throw new Refusal(401, {title: 'Sign in to continue.'});
   }
   return send(path, options, currentToken());
 }
@@ -202,7 +275,7 @@ export const check = changes => post('check', changes);
 export const messageHeader = text => (text.trim() ? {'Holdfast-Message': encodeURIComponent(text.trim().toWellFormed())} : {});
 export const parse = (parameters, file) => json(route('parse', parameters), {method: 'POST', body: file});
 export const exported = parameters => request(route('export', parameters));
-export const events = async (scope, signal) => (await request(route('watch', scope), {signal})).body;
+export const events = async (scope, signal) => (await request(route('watch', scope), {signal, isStream: true})).body;
 
 /** A call of etcd's, as JSON. */
 export const call = (path, message = {}) => json(`/v3/${path}`, posting(message));

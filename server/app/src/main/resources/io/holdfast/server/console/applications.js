@@ -2,7 +2,7 @@
 import {encryptionBadge, isReadable, readApplications, readLayers, shownChange} from './catalog.js';
 import {address, badge, bar, button, count, element, input, note} from './dom.js';
 import {REPORTS, byAttention, currentBadge, instanceSorting, instanceTable, readReports, reportsNote} from './instances.js';
-import {livePart, onChange} from './live.js';
+import {cached, livePart} from './live.js';
 import {DEFAULT_PREFIX, addressOf, folderOf, placeOfReport, readSchemas, usualPrefixOf} from './places.js';
 import {protectionBadge} from './protection.js';
 import {mayChange, mayCreateIn, nameOf, rights} from './rights.js';
@@ -47,20 +47,6 @@ const firstStep = create => element('div', {class: 'card welcome'}, element('h2'
   create ? element('ol', {}, ['Create the application.', 'Paste a dependency and its settings into your project.', 'Import its configuration file.']
     .map(step => element('li', {}, step))) : note('You may not read or create any. Ask a user with the root role for access.'),
   bar(create && button('Create your first application', create, {class: 'main'}), element('a', {class: 'button', href: address('folder')}, 'Browse keys')));
-
-/** Keeps a result until a key changes that concerns it, or reading fails. */
-function cached(signal, concerns, read) {
-  let result;
-  onChange(key => {
-    if (key === undefined || concerns(key)) {
-      result = undefined;
-    }
-  }, signal);
-  return () => (result ??= read().catch(failure => {
-    result = undefined;
-    throw failure;
-  }));
-}
 
 export function applicationsPage(name, signal) {
   let prefixes = [];

@@ -1,7 +1,8 @@
 // The scheduled backups and the WAL archive of the member that serves the console.
 import * as api from './api.js';
 import {badge, count, duration, element, facts, note, problem, size, table, time} from './dom.js';
-import {every, livePart} from './live.js';
+import {livePart} from './live.js';
+import {rights} from './rights.js';
 
 const REFRESH_MILLIS = 5000;
 
@@ -12,10 +13,10 @@ export const ago = instant => (instant ? element('time', {datetime: instant, tit
 
 export function backupsPage(name, signal) {
   const part = livePart(signal, () => false, async () => {
-    const state = await api.get('backups').catch(refusal => (refusal.status === 403 ? undefined : Promise.reject(refusal)));
-    if (!state) {
+    if (!rights.privileges.includes('snapshot')) {
       return note('This page requires the snapshot privilege.');
     }
+    const state = await api.get('backups');
     const member = (await api.get('members')).members.find(({id}) => id === state.answeredBy);
     return [
       note('This is the state of member ', element('strong', {}, member?.name ?? state.answeredBy), '. Each member has its own backups.'),
@@ -27,8 +28,7 @@ export function backupsPage(name, signal) {
       element('h2', {}, 'Manual backup'),
       note(code('holdfast snapshot save backup.db'), ' takes a backup and verifies it.'),
     ];
-  });
-  every(REFRESH_MILLIS, part.refresh, signal);
+  }, REFRESH_MILLIS);
   return [element('h1', {}, 'Backups'), part];
 }
 
@@ -36,7 +36,7 @@ function scheduled({directory, intervalMillis, keep, failures, lastSizeBytes, fi
   const last = files.find(file => !file.corrupt);
   return [
     failures > 0 && problem(`${count(failures, 'backup')} failed since the member started. The server log has the cause.`),
-    tiles([['Last backup', ago(last?.at)], ['Size', lastSizeBytes && size(lastSizeBytes)], ['Interval', duration(intervalMillis / 1000)],
+    tiles([['Last backup', last ? ago(last.at) : 'none in the directory'], ['Size', lastSizeBytes && size(lastSizeBytes)], ['Interval', duration(intervalMillis / 1000)],
       ['Files', `${files.length} of ${keep}`]]),
     note('Directory: ', code(directory)),
     files.length > 0 && table('Backups', ['Time', 'Revision', 'File'], files.map(file =>

@@ -2,14 +2,14 @@
 import * as api from './api.js';
 import {address, ask, badge, button, duration, element, field, input, note, time} from './dom.js';
 import {Overrides} from './overrides.js';
-import {mayWriteAll, referenceOf} from './rollouts.js';
+import {draftsChanged, offered, referenceOf} from './rollouts.js';
 import {rights} from './rights.js';
 
 /**
  * @typedef {{durationSeconds: number, state: string, dueAt?: string, detail?: string, cancelRequestedBy?: string,
  *   rollout?: string, properties?: string[]}} Deadline
  * @typedef {{name: string, draftId: string, layers: string[], reachedLayers: string[], author: string, approver?: string,
- *   deadline?: Deadline, revertedBy?: string}} Rollout
+ *   deadline?: Deadline, revertedBy?: string, actions: {name: string}[]}} Rollout
  */
 
 const MINUTES_MAX = 30 * 24 * 60;
@@ -23,6 +23,14 @@ export class DurationField {
   /** @param {Rollout} [replaced] a new version of a draft keeps its duration */
   constructor(replaced) {
     this.#minutes.value = replaced?.deadline ? String(replaced.deadline.durationSeconds / 60) : '';
+  }
+
+  get text() {
+    return this.#minutes.value;
+  }
+
+  set text(minutes) {
+    this.#minutes.value = minutes;
   }
 
   /** An unreadable number counts too, so that it never makes a change permanent. */
@@ -100,7 +108,7 @@ function cancel(rollout, grants) {
   overrides.offerEmergency(!grants && /** @type {string[]} */ (rights.privileges).includes('emergency-write') && Boolean(rollout.approver ?? rollout.deadline?.cancelRequestedBy));
   return ask(`Cancel the deadline of ${rollout.name}`, 'Make permanent',
     () => overrides.send((/** @type {object} */ headers) => api.post(`rollouts/${encodeURIComponent(referenceOf(rollout))}/cancel-deadline`, {}, headers)),
-    note('The change stays in effect. ', grants ? 'You approve that.' : 'Where approval is required, it stays temporary until an approver agrees on this page.'),
+    note('The change stays in effect. ', grants ? 'You approve that.' : 'Where approval is required, this creates a draft, and the change stays temporary until that is approved.'),
     overrides.element);
 }
 
@@ -122,6 +130,6 @@ export function deadlineSection(rollout, refresh) {
   const mood = {failing: 'bad', restored: '', cancelled: ''}[state] ?? 'warn';
   return element('p', {class: `notice ${mood}`}, element('strong', {}, title), text,
     asker && ` ${asker} asks to make it permanent, which needs approval.`, ' ',
-    (state === 'pending' || state === 'failing') && (grants || mayWriteAll(rollout))
-      && button(grants ? 'Approve the cancellation' : 'Cancel the deadline', () => cancel(rollout, grants).finally(refresh), {class: 'small'}));
+    offered(rollout, 'cancel-deadline')
+      && button(grants ? 'Approve the cancellation' : 'Cancel the deadline', () => cancel(rollout, grants).finally(refresh).finally(draftsChanged), {class: 'small'}));
 }

@@ -123,3 +123,9 @@ export function difference({before, after}) {
     places.slice(0, LINES_MAX).map(at => (near[at] ? row(mask ? hidden : all, at, shown) : element('div', {class: 'quiet'}, '…'))),
     places.length > LINES_MAX && element('div', {}, `${count(places.length - LINES_MAX, 'more line')} not shown`)));
 }
+
+/** The same for a list of shared layers, which is no secret although its key is reserved. */
+export function listDifference({before, after}) {
+  const plain = list => list && {value: list.value, secret: false};
+  return difference({before: plain(before), after: plain(after)});
+}

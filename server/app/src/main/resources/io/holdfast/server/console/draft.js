@@ -1,4 +1,5 @@
 // Saves reviewed changes as a draft, which is approved and rolled out later.
+import * as api from './api.js';
 import {durationText} from './deadline.js';
 import {ask, field, input, note} from './dom.js';
 import {folderOf, placeOf} from './places.js';
@@ -22,20 +23,40 @@ export const guessTarget = keys => [...foldersAbove(keys[0]).slice(0, 1), ''].ma
 export const proposedName = target =>
   `${placeOf(target).application.replace(/[^A-Za-z0-9]+/g, '-').replace(/^-/, '').slice(0, 30) || 'draft'}-${new Date().toISOString().replace(/[-:]|\..*/g, '').replace('T', '-')}`;
 
+/** A draft's ID changes with its content. */
+const requireUnchanged = draft => api.get(`rollouts/${encodeURIComponent(referenceOf(draft))}`).catch(failure => {
+  throw failure.status === 404
+    ? new Error(`The draft ${draft.name} has been replaced or deleted since you opened it. Save your version under another name.`, {cause: failure})
+    : failure;
+});
+
+const withDoubt = (failure, name) => (failure.status !== undefined && api.isUnconfirmed(failure)
+  ? new Error(`${failure.message.replace(/\.?$/, '.')} The draft may have been saved. If you try again and the name ${name} is in use, it was.`, {cause: failure})
+  : failure);
+
 /**
  * Resolves with the draft's name and ID, or with undefined if the visitor cancels. `create` replaces the request that stores the changes.
- * It asks for a message only if `message` is undefined.
+ * It asks for a message only if `message` is undefined. In an emergency, it also publishes the draft.
  */
 export async function saveAsDraft(target, changes, {overrides, message, replaced, needsApproval, create, durationSeconds}) {
   let name;
-  const [title, verb] = needsApproval ? ['Request approval', 'Send request'] : ['Save as draft', 'Save draft'];
+  const {emergency} = overrides.selected;
+  const [title, verb] = emergency ? ['Publish without approval', 'Publish'] : needsApproval ? ['Request approval', 'Send request'] : ['Save as draft', 'Save draft'];
   await ask(title, verb, async data => {
     const draft = {name: data.get('name').trim(), target: data.get('target').trim().replace(/\/?$/, '/'), message: (message ?? data.get('message')).trim(),
-      replace: data.get('name').trim() === replaced?.name, durationSeconds};
-    name = referenceOf(await overrides.send(headers => (create ? create(draft, headers) : postInParts('rollouts', draft, changes, headers))));
+      replace: data.get('name').trim() === (name?.split('@')[0] ?? replaced?.name), durationSeconds};
+    if (!name && draft.replace) {
+      await requireUnchanged(replaced);
+    }
+    name = referenceOf(await overrides.send(headers => (create ? create(draft, headers) : postInParts('rollouts', draft, changes, headers)))
+      .catch(failure => Promise.reject(withDoubt(failure, draft.name))));
+    if (emergency) {
+      await overrides.send(headers => api.post(`rollouts/${encodeURIComponent(name)}/start`, {}, headers));
+    }
     draftsChanged();
   },
-  note(needsApproval && 'The changes become a draft in the inbox of its approvers. ', 'No instance sees a draft until you start its rollout.'),
+  emergency ? note('All instances get the changes at once.')
+    : note(needsApproval && 'The changes become a draft in the inbox of its approvers. ', 'No instance sees a draft until you start its rollout.'),
   durationSeconds !== undefined && note(durationText(durationSeconds)),
   message === undefined && field('Message (optional)', input('message', {placeholder: 'Why this change is needed'})),
   field('Name', input('name', {value: replaced?.name ?? proposedName(target), required: true, class: 'key'})),

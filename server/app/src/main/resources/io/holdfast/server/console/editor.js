@@ -1,6 +1,5 @@
 // Changing a value, and making a new key.
 import * as api from './api.js';
-import {codeEditor} from './code.js';
 import {address, bar, button, count, element, field, fill, form, input, note, select, submit} from './dom.js';
 import {heading} from './heading.js';
 import {creating} from './layers.js';
@@ -8,8 +7,9 @@ import {LITERAL, expansionWarning} from './literal.js';
 import {throttled} from './live.js';
 import {keyProtection} from './protection.js';
 import {APPLIED, review, sameEntry} from './review.js';
-import {secretSpans, withMasks} from './secrets.js';
+import {withMasks} from './secrets.js';
 import {hasInvisible} from './text.js';
+import {ValueEditor} from './valueeditor.js';
 
 const TYPES = {
   'text/plain; charset=utf-8': 'Text',
@@ -48,20 +48,21 @@ export const newKeyPage = async (prefix, signal) => [
 async function editor({page, key, before, isNew, back}, signal) {
   const start = drafts.get(page) ?? before ?? {key, value: '', contentType: Object.keys(TYPES)[0]};
   const name = isNew && input('key', {required: true, class: 'key', 'data-focus': true});
-  const area = await codeEditor('Value', start.value, signal);
   const type = select('type', {[start.contentType]: start.contentType, ...TYPES});
-  area.claimFocus();
   type.value = start.contentType;
   if (isNew) {
     name.value = start.key;
   }
-  const typed = () => ({key: isNew ? name.value : key, value: withLineEndsOf(before, area.value), contentType: type.value});
+  const entryOf = value => ({key: isNew ? name.value : key, value, contentType: type.value});
+  const area = new ValueEditor('Value', {value: start.value, isCode: true, findMasks: async value => (await withMasks([entryOf(value)]))[0]}, signal);
+  await area.ready;
+  area.code.claimFocus();
+  const typed = () => entryOf(area.value);
   const verdict = element('span', {class: 'quiet', role: 'status'});
   const protection = keyProtection();
   await protection.show(typed());
-  const validate = validation(area, verdict, typed, protection);
+  const validate = validation(area.code, verdict, typed, protection);
   validate();
-  const mask = async () => area.value !== '' && area.mask(secretSpans(...await withMasks([{...typed(), value: area.value}])));
   const leave = target => {
     drafts.delete(page);
     location.replace(target);
@@ -80,8 +81,8 @@ async function editor({page, key, before, isNew, back}, signal) {
     }
   },
   protection.notice, drafts.has(page) && note('Unsaved draft restored. Cancel discards it.'),
-  isNew && field('Key (use slashes for folders)', name), area.field,
-  bar(field('Content type', type), await mask() && revealButton(area, mask), verdict),
+  isNew && field('Key (use slashes for folders)', name), area.labelled(),
+  bar(field('Content type', type), area.toggle, verdict),
   bar(submit('Review changes'), button('Cancel', () => leave(back)), element('kbd', {class: 'quiet'}, 'Ctrl+Enter')));
   made.addEventListener('input', () => {
     unpark();
@@ -90,15 +91,6 @@ async function editor({page, key, before, isNew, back}, signal) {
   });
   made.addEventListener('keydown', event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && made.requestSubmit());
   return made;
-}
-
-export function revealButton(area, mask) {
-  const toggle = button('Reveal secrets', () => {
-    const isRevealing = toggle.textContent === 'Reveal secrets';
-    toggle.textContent = isRevealing ? 'Hide secrets' : 'Reveal secrets';
-    return isRevealing ? area.reveal() : mask();
-  });
-  return toggle;
 }
 
 const PAUSE_MILLIS = 300;
@@ -118,10 +110,6 @@ function validation(area, verdict, typed, protection) {
     }
   });
 }
-
-/** The editor makes every line end LF. */
-const withLineEndsOf = (before, text) =>
-  (before?.value.includes('\r\n') && !/(?<!\r)\n/.test(before.value) ? text.replaceAll('\n', '\r\n') : text);
 
 const mayBeDocument = ({key, contentType}) => /json|ya?ml|properties/i.test(key + contentType);
 

@@ -43,7 +43,7 @@ export function writableLayers(property, layers, place) {
 }
 
 /** Whether applications get the value of a key without expanding it. */
-export const isLiteralNow = async (key, value = '') => isExpanded(value) && (await api.read(key))?.contentType === LITERAL;
+const isLiteralNow = async (key, value = '') => isExpanded(value) && (await api.read(key))?.contentType === LITERAL;
 
 /** Asks the member which keys an update of properties writes. Each change has the member's `write`. */
 export async function changesFor({prefix, application, profile}, update, edits) {

@@ -1,6 +1,6 @@
 // An application's feature flags. The member says which controls a flag has, and which text each replaces.
 import {button, element, form, input, note, table} from './dom.js';
-import {changesOf, isLiteralNow, writableLayers} from './edits.js';
+import {changesOf, writableLayers} from './edits.js';
 import {livePart} from './live.js';
 import {concerns, readProperties} from './places.js';
 import {review} from './review.js';
@@ -14,7 +14,7 @@ import {layerName, quiet, shownProperty} from './values.js';
  * @typedef {{on: boolean, span: Span, opposite: string}} Toggle
  * @typedef {{value: number, onSpan: Span, offSpan: Span}} Percentage
  * @typedef {{name: string, property: string, summary: string, problem?: string, enabled?: Toggle, value?: Toggle, percentage?: Percentage}} Flag
- * @typedef {{name: string, value: string, secret: boolean, source: {key: string, layer: string, modRevision: number}}} Property
+ * @typedef {{name: string, value: string, secret: boolean, source: {key: string, layer: string, modRevision: number, literal: boolean}}} Property
  * @typedef {(replacements: Replacement[]) => Promise<void>} Save
  */
 
@@ -104,7 +104,7 @@ async function save(place, edit, flag, replacements) {
   const {property, layer} = edit;
   const value = replacements.toSorted(([one], [other]) => other[0] - one[0])
     .reduce((text, [[from, to], part]) => text.slice(0, from) + part + text.slice(to), property.value);
-  const isLiteral = await isLiteralNow(property.source.key, property.value);
+  const isLiteral = property.source.literal;
   const changes = await changesOf(new Map([[property.name, {...edit, start: property.value, value, isLiteral, wasLiteral: isLiteral}]]), place);
   const isCopy = flag.property === 'flagd' && layer !== property.source.layer;
   await review(`Change the flag ${flag.name}`, 'Save', changes.map(change => withStoredForm(change, property)), {

@@ -3,12 +3,13 @@ import * as api from './api.js';
 import {difference} from './diff.js';
 import {ask, bar, button, count, element, field, input, note, time} from './dom.js';
 import {CHANGED_LATER, restoringTo} from './layers.js';
-import {livePart, within} from './live.js';
+import {NEVER, livePart, within} from './live.js';
 import {changesBetween, kindOf, review, sameEntry} from './review.js';
-import {mayChange} from './rights.js';
+import {foldersAbove, mayChange, mayRead} from './rights.js';
 import {keyLink, shownName} from './text.js';
 
 const UNFOLDED_KEYS = 3;
+const SINGLE_READS_MAX = 100;
 
 export function historyOf(scope, signal) {
   /** Where each page begins that was turned to. Only the first page changes. */
@@ -31,7 +32,7 @@ export function historyOf(scope, signal) {
       bar(start && turn('Newer', () => pages.pop()), before && turn('Older', () => pages.at(-1) === before || pages.push(before)),
         mayChange(scope) && button('Restore a revision by number', () => askForRevision(scope))),
     ];
-  });
+  }, NEVER);
   return part;
 }
 
@@ -47,7 +48,7 @@ function revisionItem(scope, change, isNewest) {
       element('span', {class: 'quiet grow'}, by && ['by ', element('strong', {}, by), ' · '], at && time(at)),
       mayChange(scope) && !isNewest && button('Restore', async () => review(...await restoring(scope, revision)),
         {'aria-label': `Restore revision ${revision}`, title: 'Roll back to this revision'}),
-      keys.every(one => one.key !== undefined && mayChange(one)) && button('Undo', () => undo(scope, change),
+      keys.every(one => one.key !== undefined && mayChange(one)) && button('Undo', () => undoInScope(scope, change),
         {'aria-label': `Undo revision ${revision}`, title: 'Revert only this change'})),
     items.slice(0, UNFOLDED_KEYS),
     items.length > UNFOLDED_KEYS && element('details', {},
@@ -68,16 +69,53 @@ async function askForRevision(scope) {
   }
 }
 
-/** Takes back one revision, and leaves alone the keys that it did not touch. */
-async function undo(scope, {modRevision: revision, keys, count: total}) {
-  const scopes = total > keys.length ? [scope] : keys.map(({key}) => ({key}));
-  const readAt = async at => new Map((await Promise.all(scopes.map(one => api.readAll(one, at)))).flatMap(part => [...part]));
+/** What to read for some keys: each by itself, or the folder that holds them all if they are many. */
+function scopesOf(keys) {
+  const prefix = keys.length > SINGLE_READS_MAX ? foldersAbove(keys[0]).findLast(folder => keys.every(key => key.startsWith(folder))) : undefined;
+  return prefix && mayRead({prefix}) ? [{prefix}] : keys.map(key => ({key}));
+}
+
+/**
+ * Resolves with the member's {renames, otherKeys} for the renames of a revision that have only one of their two names among the keys
+ * to undo. Undoing that half alone would lose the value, or leave it under both names.
+ */
+export async function renamesAcross(revision, isUndone) {
+  const {renames, otherKeys} = await api.get('renames', {revision});
+  const across = renames.filter(({from, to}) => isUndone(from) !== isUndone(to));
+  return {renames: across, otherKeys: across.length === renames.length ? otherKeys : []};
+}
+
+async function undoInScope(scope, {modRevision: revision, keys, count: total}) {
+  await undoKeys(revision, total > keys.length ? [scope] : keys.map(({key}) => ({key})), await renamesAcross(revision, within(scope)));
+}
+
+/** Takes back what one revision did in some scopes, with the other halves of its renames. It leaves all other keys alone. */
+export async function undoKeys(revision, scopes, {renames, otherKeys}) {
+  const [single, folders] = [new Set(scopes.map(({key}) => key)), scopes.filter(({key}) => key === undefined)];
+  const isInScopes = key => single.has(key) || folders.some(({prefix}) => key.startsWith(prefix));
+  const halves = renames.flatMap(({from, to}) => [from, to]).filter(key => !isInScopes(key));
+  const further = new Set([...halves, ...otherKeys]);
+  const read = [...scopes, ...scopesOf(halves), ...otherKeys.map(key => ({key}))];
+  const readAt = async at => new Map((await Promise.all(read.map(one => api.readAll(one, at)))).flatMap(part => [...part])
+    .filter(([key]) => further.has(key) || isInScopes(key)));
   const [earlier, later, now] = await Promise.all([readAt(revision - 1), readAt(revision), readAt()]);
   // A key that the revision wrote with an unchanged value also returns to its place among the others.
   const touched = [...earlier.keys(), ...later.keys()].filter(key => earlier.get(key)?.modRevision !== later.get(key)?.modRevision
     && (!sameEntry(earlier.get(key), later.get(key)) || sameEntry(earlier.get(key), now.get(key))));
-  await review(`Undo revision ${revision}`, 'Undo', changesBetween(now, earlier, true)
+  const changes = changesBetween(now, earlier, true)
     .filter(({key}) => !sameEntry(earlier.get(key), later.get(key)))
-    .map(change => (sameEntry(change.before, later.get(change.key)) ? change : {...change, ...CHANGED_LATER})),
-  {update: restoringTo(revision - 1, touched, scope)});
+    .map(change => (sameEntry(change.before, later.get(change.key)) ? change : {...change, ...CHANGED_LATER}));
+  await review(`Undo revision ${revision}`, 'Undo', movingBack(changes, renames, now), {
+    update: restoringTo(revision - 1, touched, {prefix: ''}),
+    notes: renames.length > 0 ? [`This revision renamed ${count(renames.length, 'key')}, so both names are included.`] : [],
+  });
+}
+
+/** As in a rename, a value keeps its lease, and its deletion comes last and needs the write under the other name. */
+function movingBack(changes, renames, now) {
+  const [oldNames, newNames] = [new Map(renames.map(({from, to}) => [to, from])), new Map(renames.map(({from, to}) => [from, to]))];
+  return changes.map(change => {
+    const lease = !change.before && now.get(newNames.get(change.key))?.lease;
+    return lease ? {...change, lease, warning: undefined} : {...change, movedTo: change.after ? undefined : oldNames.get(change.key)};
+  }).sort((one, other) => Boolean(one.movedTo) - Boolean(other.movedTo));
 }

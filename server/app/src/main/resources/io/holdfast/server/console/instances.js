@@ -9,7 +9,7 @@ import {Sorting} from './sorting.js';
 import {shownName} from './text.js';
 
 export const REPORTS = 'holdfast/instances/';
-const MOODS = {'last-good-start': 'bad', rejected: 'bad', 'restart-required': 'warn', 'other-layers': 'warn', behind: 'warn', unknown: '', current: 'good'};
+const MOODS = {'last-good-start': 'bad', rejected: 'bad', 'restart-required': 'warn', behind: 'warn', unknown: '', current: 'good'};
 
 /** Where the user may read the reports of one application, or of all. */
 export function reportScopes(application) {
@@ -34,7 +34,7 @@ export async function readReports(application, place) {
 }
 
 export const reportsNote = isPermitted => (isPermitted
-  ? note('An instance is listed while it runs with ', element('code', {}, 'holdfast.config.report=true'), '.')
+  ? note('An instance is listed while it runs, except in a test, in dev mode or with ', element('code', {}, 'holdfast.config.report=false'), '.')
   : note('Listing instances requires read permission on ', element('code', {}, REPORTS), ', or an application’s folder in it.'));
 
 const rank = ({state}) => Object.keys(MOODS).indexOf(state);
@@ -43,9 +43,8 @@ const rank = ({state}) => Object.keys(MOODS).indexOf(state);
 export const byAttention = reports => reports.toSorted((one, other) => rank(one) - rank(other) || one.name.localeCompare(other.name, 'en', {numeric: true}));
 
 /** What the instance has not applied, and why. */
-function details({rejected, restartRequired, startFallback, overridden, layersProblem}) {
+function details({rejected, restartRequired, startFallback, overridden}) {
   return [
-    layersProblem && note(`${layersProblem[0].toUpperCase()}${layersProblem.slice(1)}.`),
     startFallback.length > 0 && note('Started with the last good values after a failed start. Changed since then: ',
       element('code', {}, startFallback.join(', '))),
     ...rejected.map(({target, reason}) => note(element('code', {}, target), `: ${reason}`)),
@@ -83,8 +82,8 @@ export function restartBanner(place, signal) {
   return part;
 }
 
-export const instanceTable = (name, instances, sorting) => [
-  restartBar(instances),
+export const instanceTable = (name, instances, sorting, all = instances) => [
+  restartBar(all),
   sorting.table(`Instances of ${name}`, ['Instance', 'State', 'Revision', 'Since', 'Top layer'], instances, one => [
     element('strong', {}, shownName(one.name)), element('div', {}, badge(one.state.replaceAll('-', ' '), MOODS[one.state]), details(one)), one.revision, time(one.since),
     element('span', {class: 'key', title: one.layers.join(' > ')}, shownName(one.layers[0] ?? ''))]),

@@ -2,7 +2,8 @@
 
 export const LITERAL = 'text/plain; charset=utf-8; literal=true';
 
-const TEXT = 'text/plain; charset=utf-8';
+/** Also what the member reports for text that has no content type. */
+export const TEXT = 'text/plain; charset=utf-8';
 
 /** Keeps a line break at the end of a value, and a byte order mark at its start. */
 const VERBATIM = 'text/plain; charset=utf-8; verbatim=true';

@@ -2,9 +2,12 @@
 import * as api from './api.js';
 import {ago} from './backups.js';
 import {badge, count, element, facts, fill, note, size, table} from './dom.js';
-import {changed, every, livePart} from './live.js';
+import {changed, livePart, setTrouble} from './live.js';
 
 const REFRESH_MILLIS = 2000;
+/** The member itself waits two seconds for the others. */
+const TIMEOUT_MILLIS = 10_000;
+const NO_LEADER = 'This member has no leader and cannot serve reads or writes.';
 /** Beyond it a member says itself that it is not ready. */
 const LAG_ENTRIES_MAX = 5000;
 const NEARLY_FULL = 0.8;
@@ -19,7 +22,7 @@ const nameOf = member => member.name || member.id;
 
 function troublesOf({members, alarms}) {
   return [
-    ...(members.some(member => member.role === 'leader') ? [] : ['This member has no leader and cannot serve reads or writes.']),
+    ...(members.some(member => member.role === 'leader') ? [] : [NO_LEADER]),
     ...alarms.map(({type, member: id}) => `Alarm ${type} on ${nameOf(members.find(member => member.id === id) ?? {id})}: ${ALARMS[type]}`),
     ...members.flatMap(member => [
       !member.reachable && 'is unreachable',
@@ -40,22 +43,25 @@ export function showTrouble(text) {
   }
 }
 
-export async function checkCluster() {
-  const cluster = await api.get('members');
-  showTrouble(troublesOf(cluster).join(' '));
+export async function checkCluster(signal) {
+  const cluster = await api.get('members', {}, AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MILLIS)]));
+  const troubles = troublesOf(cluster);
+  // Its watches stay open, but get no changes.
+  setTrouble(NO_LEADER, troubles.includes(NO_LEADER) && NO_LEADER);
+  showTrouble(troubles.join(' '));
   return cluster;
 }
 
 export function membersPage(name, signal) {
-  const part = livePart(signal, () => false, async () => {
-    const {members, alarms, answeredBy, revision, term} = await checkCluster();
+  const part = livePart(signal, () => false, async reading => {
+    const {members, alarms, answeredBy, revision, term} = await checkCluster(reading);
     members.sort((one, other) => nameOf(one).localeCompare(nameOf(other)));
     return [
       element('div', {class: 'tiles'}, facts([
         ['Reachable members', `${members.filter(member => member.reachable).length} of ${members.length}`],
         ['Leader', members.find(member => member.role === 'leader')?.name ?? 'none'],
         ['Alarms', [...new Set(alarms.map(alarm => alarm.type))].join(', ') || 'none'],
-        ['Newest backup', newestBackup(members)],
+        ['Last backup written', newestBackup(members)],
         ['Revision', revision], ['Term', term]])),
       table('Members', ['Member', 'Role', 'Lag', 'Storage', 'Client URLs', 'Peer URLs'], members.map(member => [
         [element('strong', {}, member.name || '(not started)'), note(member.id, member.id === answeredBy && ' · this member')],
@@ -63,13 +69,12 @@ export function membersPage(name, signal) {
         lag(member), space(member),
         element('code', {}, member.clientUrls.join(' ')), element('code', {}, member.peerUrls.join(' '))])),
       element('h2', {}, 'Backups and certificates'),
-      table('Backups and certificates', ['Member', 'Newest backup', 'Certificates'], members.map(member => [
+      table('Backups and certificates', ['Member', 'Last backup written', 'Certificates'], members.map(member => [
         element('strong', {}, nameOf(member)),
         ...(member.certificates ? [backupAge(member), member.certificates.length > 0 ? member.certificates.map(daysLeft) : 'none reported']
           : ['unknown', 'unknown'])])),
     ];
-  });
-  every(REFRESH_MILLIS, part.refresh, signal);
+  }, REFRESH_MILLIS);
   return [element('h1', {}, 'Members'), part];
 }
 
@@ -92,9 +97,6 @@ function daysLeft({use, expiresAt}) {
 function lag({reachable, lagEntries}) {
   if (!reachable) {
     return badge('unreachable', 'bad');
-  }
-  if (lagEntries === undefined) {
-    return 'unknown (older release)';
   }
   return lagEntries === 0 ? badge('up to date', 'good')
     : badge(count(lagEntries, 'entry', 'entries'), lagEntries > LAG_ENTRIES_MAX ? 'warn' : '');

@@ -1,7 +1,8 @@
 // Plans: the properties that a change of keys changes, for each application and profile, as the member resolves them.
 import {badge, bar, button, count, element, fill, note, table} from './dom.js';
+import {explained} from './errors.js';
 import {DEFAULT_PREFIX, SHARED, profileTitle} from './places.js';
-import {concealedValue} from './secrets.js';
+import {MASK, concealedValue} from './secrets.js';
 import {compare} from './sorting.js';
 import {shownName} from './text.js';
 import {layerName, quiet, shownProperty} from './values.js';
@@ -17,11 +18,15 @@ export function distinctChanges(profiles) {
 }
 
 function side(change, value, place) {
+  const both = field => [change.before?.[field], change.after?.[field]];
   if (!value) {
     return quiet('not set');
+  } else if (!value.key) {
+    return [value.value === undefined ? quiet('unknown') : shownProperty(change, value.value, both('value')), note('in the application')];
   }
-  return [shownProperty(change, value.value ?? ''),
-    value.expanded !== undefined && element('div', {class: 'value'}, quiet('expands to'), shownProperty(change, value.expanded)),
+  // Some plans come without the values of secrets.
+  return [value.value === undefined ? element('code', {}, MASK) : shownProperty(change, value.value, both('value')),
+    value.expanded !== undefined && element('div', {class: 'value'}, quiet('expands to'), shownProperty(change, value.expanded, both('expanded'))),
     note('in ', layerName(value.layer, place))];
 }
 
@@ -88,6 +93,6 @@ export function planView({applications, notes}) {
     all.every(({changes}) => changes.length === 0) && note('No property changes.'),
     needsRestart({applications}) && note('Some changes take effect only when an instance starts. A draft that is started with the option “Restart” can restart the instances for you.'),
     all.map(one => section(one, all.length > UNFOLDED_APPLICATIONS)),
-    notes.map(text => note(`Note: ${text}.`)),
+    notes.map(text => note(`Note: ${explained(text)}.`)),
   ];
 }

@@ -1,5 +1,5 @@
 // The profiles of an application side by side, and the promotion of properties from one to another.
-import {bar, button, checkbox, count, element, field, fill, input, note, say, table} from './dom.js';
+import {badge, bar, button, checkbox, count, element, field, fill, input, note, say, table} from './dom.js';
 import {livePart} from './live.js';
 import {concerns, layerOf, profileTitle, readProperties} from './places.js';
 import {promote} from './promotion.js';
@@ -14,13 +14,24 @@ const COLUMNS_MAX = 4;
 
 const effective = property => property?.value ?? property?.declared?.default;
 
-/** {byName, unreadableLayers} */
+/** Resolves with {properties, unreadableLayers, find}. `find` returns this profile's property for that of another, in any spelling. */
 async function readSide(place, profile) {
   const {properties, unreadableLayers} = await readProperties({...place, profile});
-  return {byName: new Map(properties.map(property => [property.name, property])), unreadableLayers};
+  const [byName, byIdentity] = ['name', 'identity'].map(field => new Map(properties.map(property => [property[field], property])));
+  return {properties, unreadableLayers, find: ({name, identity}) => byName.get(name) ?? byIdentity.get(identity)};
 }
 
-const choice = (profiles, chosen) => element('select', {}, profiles.map(value => element('option', {value, selected: value === chosen}, profileTitle(value))));
+/** Returns {name, group, cells, differs} for each property. Spellings that the same keys set in every profile share a row. */
+function rowsOf(sides) {
+  const rows = sides.flatMap(({properties}) => properties).sort((one, other) => compare(one.name, other.name)).map(property => {
+    const cells = sides.map(({find}) => find(property));
+    const values = new Set(cells.map(one => JSON.stringify([effective(one), Boolean(one?.source?.literal)])));
+    return {...property, cells, differs: values.size > 1};
+  });
+  return [...Map.groupBy(rows, ({identity, cells}) => JSON.stringify([identity, cells.map(one => one?.source?.key)])).values()].map(([first]) => first);
+}
+
+const choice = profiles => element('select', {}, profiles.map(value => element('option', {value}, profileTitle(value))));
 
 export function profilesTab(place, signal, profiles, searched, protections) {
   if (profiles.length === 1) {
@@ -33,6 +44,7 @@ export function profilesTab(place, signal, profiles, searched, protections) {
   const columns = profiles.map(profile => checkbox('profile', profileTitle(profile), first.includes(profile), profile));
   const filter = input('filter', {type: 'search', class: 'filter', 'aria-label': 'Filter by name', placeholder: 'Filter by name …'});
   const equal = checkbox('equal', 'Show equal values');
+  const shownProfiles = () => profiles.filter((profile, at) => columns[at].firstChild.checked);
   const promotion = promotionBar(place, profiles, protections, selected, () => part.refresh(), () => part.focus({preventScroll: true}));
   const tick = (name, group) => promotion && element('input', {
     type: 'checkbox',
@@ -44,36 +56,38 @@ export function profilesTab(place, signal, profiles, searched, protections) {
     },
   });
   const part = livePart(signal, concerns(place), async () => {
-    const compared = profiles.filter((profile, at) => columns[at].firstChild.checked);
+    const compared = shownProfiles();
     const sides = await Promise.all(compared.map(profile => readSide(place, profile)));
     const unreadable = [...new Set(sides.flatMap(({unreadableLayers}) => unreadableLayers))];
-    const names = [...new Set(sides.flatMap(({byName}) => [...byName.keys()]))].sort(compare);
-    const differing = new Set(names.filter(name => new Set(sides.map(({byName}) => effective(byName.get(name)))).size > 1));
-    const groupOf = name => sides.find(({byName}) => byName.has(name)).byName.get(name).group;
-    const groups = new Set([...differing].map(groupOf));
-    const shown = names.filter(name => (equal.firstChild.checked || groups.has(groupOf(name))) && relaxed(name).includes(relaxed(filter.value.trim())));
+    const rows = rowsOf(sides);
+    const differing = rows.filter(({differs}) => differs);
+    const groups = new Set(differing.map(({group}) => group));
+    const text = relaxed(filter.value.trim());
+    const shown = rows.filter(({group, cells}) => (equal.firstChild.checked || groups.has(group)) && cells.some(one => one && relaxed(one.name).includes(text)));
     return element('div', {class: 'comparison'},
       unreadable.length > 0 && element('p', {class: 'notice warn'}, `You cannot read ${unreadable.join(', ')}. The profiles may differ there.`),
-      note(`Differences: ${differing.size} of ${count(names.length, 'property', 'properties')}`, promotion && shown.length > 0 && '. Select those to promote.'),
-      shown.length > 0 && table('Profiles', ['Property', ...compared.map(profileTitle)], shown.slice(0, wanted).map(name => [
-        element(promotion ? 'label' : 'span', {class: 'check'}, tick(name, groupOf(name)),
-          element(differing.has(name) && equal.firstChild.checked ? 'mark' : 'span', {class: 'key'}, shownName(name))),
-        ...sides.map(({byName}, at) => cell(byName.get(name), {...place, profile: compared[at]}, sides.some(side => side.byName.get(name)?.secret)))])),
+      note(`Differences: ${differing.length} of ${count(rows.length, 'property', 'properties')}`, promotion && shown.length > 0 && '. Select those to promote.'),
+      shown.length > 0 && table('Profiles', ['Property', ...compared.map(profileTitle)], shown.slice(0, wanted).map(({name, group, cells, differs}) => [
+        element(promotion ? 'label' : 'span', {class: 'check'}, tick(name, group),
+          element(differs && equal.firstChild.checked ? 'mark' : 'span', {class: 'key'}, shownName(name))),
+        ...cells.map((property, at) => cell(property, {...place, profile: compared[at]}, cells))])),
       shown.length > wanted && button(`Show more (${shown.length - wanted} not shown)`, () => {
         wanted *= 2;
         part.refresh();
       }));
   });
+  promotion?.propose(shownProfiles());
   return [element('div', {class: 'bar spaced', oninput: part.refresh}, filter,
-    element('div', {class: 'bar spaced grow', role: 'group', 'aria-label': 'Columns'}, columns), equal), part, promotion];
+    element('div', {class: 'bar spaced grow', role: 'group', 'aria-label': 'Columns', oninput: () => promotion?.propose(shownProfiles())}, columns),
+    equal), part, promotion];
 }
 
-function cell(property, place, secret) {
+function cell(property, place, row) {
   if (effective(property) === undefined) {
     return quiet('not set');
   }
   const {source} = property;
-  return [shownProperty({...property, secret}, effective(property)),
+  return [shownProperty({secret: row.some(one => one?.secret)}, effective(property), row.map(effective)), source?.literal && [' ', badge('literal')],
     source?.layer !== layerOf(place) && note(source ? ['from ', keyLink(source.key, layerName(source.layer, place))] : 'default')];
 }
 
@@ -83,18 +97,29 @@ function promotionBar(place, profiles, protections, selected, onChange, onClear)
   if (targets.length === 0) {
     return undefined;
   }
-  const to = choice(targets, targets.findLast(profile => profile && profile !== place.profile) ?? targets.at(-1));
-  const from = choice(profiles, [place.profile, ...profiles].find(profile => profile && profile !== to.value));
+  const [from, to] = [choice(profiles), choice(targets)];
   const tally = element('strong', {class: 'grow', role: 'status'});
   const clear = () => {
     selected.clear();
     made.refresh();
     onClear();
   };
-  const protection = element('span', {role: 'status'}, protectionBadge(protections, to.value));
-  to.addEventListener('change', () => fill(protection, protectionBadge(protections, to.value)));
+  const protection = element('span', {role: 'status'});
+  const showProtection = () => fill(protection, protectionBadge(protections, to.value));
+  to.addEventListener('change', showProtection);
   const made = element('div', {class: 'bar pending inline', hidden: true}, tally, field('Promote from', from), field('To', to), protection,
     button('Review changes', async () => await promoteSelected(place, from.value, to.value, selected) && clear(), {class: 'main'}), button('Clear', clear));
+  let isChosen = false;
+  made.addEventListener('change', () => { isChosen = true; });
+  /** Until the user chooses, the direction is from another shown profile to that of the page. */
+  made.propose = shown => {
+    if (!isChosen) {
+      const named = shown.filter(Boolean);
+      to.value = [place.profile, ...named.toReversed()].find(profile => profile && targets.includes(profile)) ?? targets.at(-1);
+      from.value = [...named, ...shown, ...profiles].find(profile => profile !== to.value);
+      showProtection();
+    }
+  };
   made.refresh = () => {
     made.hidden = selected.size === 0;
     fill(tally, `${selected.size} selected`);

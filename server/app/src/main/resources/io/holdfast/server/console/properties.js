@@ -4,11 +4,11 @@ import {prefixRange, toWire} from './bytes.js';
 import {readLayers, shownChange} from './catalog.js';
 import {deadlineMark, deadlineNotices, deadlineOf} from './deadline.js';
 import {address, ask, badge, bar, button, count, dialog, element, field, fill, input, note, problem, select, table, tableRow} from './dom.js';
-import {changedEdits, changesOf, editsOf, hasKeyIn, isLiteralNow, writableLayers} from './edits.js';
+import {changedEdits, changesOf, editsOf, hasKeyIn, writableLayers} from './edits.js';
 import {REPORTS, readReports} from './instances.js';
 import {creating} from './layers.js';
 import {isExpanded} from './literal.js';
-import {changed, onChange, throttled} from './live.js';
+import {cached, changed, load, onChange} from './live.js';
 import {SHARED, addressOf, concerns, folderOf, placeOf, placeOfReport, readProperties, secretsOf, sourcesOf} from './places.js';
 import {protectionOf} from './protection.js';
 import {review} from './review.js';
@@ -16,11 +16,11 @@ import {mayChange, mayCreateIn} from './rights.js';
 import {withMasks} from './secrets.js';
 import {Sorting, compare} from './sorting.js';
 import {keyLink, relaxed, shownName} from './text.js';
-import {inputFor, layerName, openValue, quiet, rulesOf, shownProperty, typeOf} from './values.js';
+import {ValueEditor} from './valueeditor.js';
+import {layerName, openValue, quiet, rulesOf, shownProperty, typeOf} from './values.js';
 
 const HEADS = ['Property', 'Value', 'Layer', 'Type', 'Default', 'Last change', 'Instances'];
 const ROWS_STEP = 100;
-const RETRY_MILLIS = 3000;
 const MODES = {enforce: ['schema enforced', 'good'], warn: ['schema warns only', 'warn'], off: ['schema checks off', 'warn']};
 /** By state: what several instances do, its mood, and what one instance does if that differs. */
 const STATES = {
@@ -65,7 +65,7 @@ const countOf = groups => groups.reduce((sum, {names}) => sum + names.length, 0)
 
 function stateBadge(state, groups) {
   const [many, mood, one = many] = STATES[state];
-  return badge(count(countOf(groups), one, many), mood);
+  return badge(countOf(groups) > 0 ? count(countOf(groups), one, many) : 'rejected earlier', mood);
 }
 
 function showInstances({name, instances}) {
@@ -82,6 +82,7 @@ function showInstances({name, instances}) {
 /** Rows are replaced one by one and only when they change, so that live updates do not disturb typing. */
 class PropertyTable {
   #place;
+  #signal;
   #protections;
   #edits;
   /** The property that gets the focus from #shown as soon as it has a row. */
@@ -101,8 +102,9 @@ class PropertyTable {
     this.#render();
   }, {hidden: true});
   #tally = element('strong', {class: 'grow', role: 'status'});
-  #pending = element('div', {class: 'bar pending inline', hidden: true}, this.#tally,
-    button('Review changes', () => this.#review(), {class: 'main'}), button('Discard', () => this.#discard(this.#edits.keys())));
+  #reviewButton = button('Review changes', () => this.#review(), {class: 'main'});
+  #pending = element('div', {class: 'bar pending inline', hidden: true}, this.#tally, this.#reviewButton,
+    button('Discard', () => this.#discard(this.#edits.keys())));
   #sorting = new Sorting({
     Property: one => one.name,
     Value: one => (one.source ? openValue(one) : undefined),
@@ -119,51 +121,38 @@ class PropertyTable {
     this.#filter.value = filter;
     this.#protections = protections;
     this.#place = place;
+    this.#signal = signal;
     this.#edits = editsOf(addressOf('properties', place));
     this.#view.ariaLabel = 'Show';
     this.#table.className = 'properties';
     this.#table.hidden = true;
     this.#renderHead();
     [this.#filter, this.#view].forEach(control => control.addEventListener('input', () => this.#render()));
-    this.#table.addEventListener('keydown', event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && this.#review());
+    this.#table.addEventListener('keydown', event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && this.#reviewButton.click());
     this.content = [element('div', {class: 'overview'}, this.#summary, bar(this.#filter, this.#view, this.#shown, this.#add), this.#table, this.#more), this.#pending];
-    let stored;
-    const refresh = throttled(async () => {
-      try {
-        if (!signal.aborted) {
-          stored ??= this.#readStored();
-          this.#update(...await Promise.all([stored, readReports(place.application, place)]));
-        }
-      } catch (failure) {
-        stored = undefined;
-        fill(this.#summary, problem(failure.message));
-        if (failure.isPassing) {
-          setTimeout(refresh, RETRY_MILLIS);
-        }
-      }
-    });
     // Instances report far more often than keys change.
-    onChange(key => {
-      if (key === undefined || concerns(place)(key)) {
-        stored = undefined;
-        refresh();
-      } else if (key.startsWith(`${REPORTS}${place.application}/`)) {
-        refresh();
-      }
-    }, signal);
-    refresh();
+    const stored = cached(signal, concerns(place), () => this.#readStored());
+    const {update} = load(signal, {
+      read: () => Promise.all([stored(), readReports(place.application, place)]),
+      show: both => this.#update(...both),
+      fail: failure => fill(this.#summary, problem(failure.message)),
+    });
+    onChange(key => (key === undefined || concerns(place)(key) || key.startsWith(`${REPORTS}${place.application}/`)) && update(), signal);
   }
 
   async #readStored() {
     const stored = await readProperties(this.#place);
-    return {...stored, authors: await authorsOf(this.#place, stored.properties)};
+    // Finding them may take a search of the audit log.
+    const known = this.#state?.authors;
+    const areKnown = known && stored.properties.every(({source}) => !source || known.has(source.modRevision));
+    return {...stored, authors: areKnown ? known : await authorsOf(this.#place, stored.properties)};
   }
 
   #update(stored, read) {
     const reports = (read?.reports ?? []).filter(report => report.selected);
     const properties = stored.properties.map(property => ({...property, deadline: deadlineOf(stored.deadlines ?? [], property.name),
       instances: Object.groupBy(read?.states.get(property.name) ?? [], ({state}) => state)}))
-      .sort((one, other) => compare(one.name, other.name));
+      .sort((one, other) => one.unsetSetting - other.unsetSetting || compare(one.name, other.name));
     const elsewhere = Map.groupBy((read?.reports ?? []).map(placeOfReport)
       .filter(place => folderOf(place) === folderOf(this.#place) && place.profile !== this.#place.profile), place => place.profile);
     this.#state = {...stored, properties, reports, elsewhere, seesReports: read !== undefined};
@@ -192,7 +181,7 @@ class PropertyTable {
     reports.length === 0 && elsewhere.size > 0 && note('Running with other profiles: ', [...elsewhere].map(([profile, places], at) =>
       [at > 0 && ', ', element('a', {href: addressOf('properties', places[0]), class: 'inline'}, profile || '(none)'), ` (${count(places.length, 'instance')})`])),
     versions.length === 0 && element('p', {class: 'quiet wide-only'},
-      'For types, defaults and checks, start the application with ', element('code', {}, 'holdfast.config.publish-schema=true'), '.'),
+      'Types, defaults and checks appear once the application has started outside dev mode, and has published its schema.'),
     unchecked.length > 0 && element('details', {class: 'unchecked', open: this.#summary.querySelector('details')?.open},
       element('summary', {}, 'Checks that are off'), element('ul', {}, unchecked.map(reason => element('li', {}, reason)))),
     deadlineNotices(this.#state.deadlines ?? [], properties),
@@ -298,7 +287,7 @@ class PropertyTable {
       source && element('div', {class: 'line'}, link(source), source.inDocument && note('in ', shownName(source.key.slice(source.layer.length)))),
       hidden.map(one => element('div', {class: 'overridden'}, quiet('hides '), link(one), ' ',
         one.inDocument && [quiet(`in ${one.key.slice(one.layer.length)}`), ' '],
-        one.value !== undefined && shownProperty(property, one.value), one.tied && tieNotice(one, this.#place))),
+        one.value !== undefined && shownProperty(property, one.value, [property.value]), one.tied && tieNotice(one, this.#place))),
       edit && !edit.isRemoved && this.#layerChoice(edit, writable),
     ];
   }
@@ -322,7 +311,7 @@ class PropertyTable {
       () => showInstances(this.#current(name)), {class: 'plain', title: 'List the instances'});
   }
 
-  async #begin(property, isNew = false) {
+  #begin(property, isNew = false) {
     const start = property.value ?? property.declared?.default ?? '';
     const [layer] = writableLayers(property, this.#state.layers, this.#place);
     if (!layer) {
@@ -330,7 +319,7 @@ class PropertyTable {
     }
     const {revision} = this.#state;
     // A secret is literal unless it is a reference already.
-    const isLiteral = isExpanded(start) ? await isLiteralNow(property.source?.key, property.value) : Boolean(property.secret);
+    const isLiteral = isExpanded(start) ? Boolean(property.source?.literal) : Boolean(property.secret);
     if (!this.#edits.has(property.name)) {
       this.#edits.set(property.name, {property, revision, start, value: start, layer, isNew, isLiteral, wasLiteral: isLiteral});
     }
@@ -340,18 +329,19 @@ class PropertyTable {
   }
 
   #editor(edit) {
-    const {name, secret} = edit.property;
+    const {name, secret, declared} = edit.property;
     const change = more => () => {
       Object.assign(edit, more);
       this.#render();
-      (this.#controls.get(name)?.isConnected ? this.#controls.get(name) : this.#rows.get(name).row.querySelector('.value button')).focus();
+      (this.#controls.get(name)?.element.isConnected ? this.#controls.get(name) : this.#rows.get(name).row.querySelector('.value button')).focus();
     };
     const small = (text, action, label = `${text} ${name}`) => button(text, action, {class: 'small', 'aria-label': label});
     const cancel = small('Cancel', () => this.#discard([name]), `Cancel the edit of ${name}`);
     if (edit.isRemoved) {
       return element('div', {class: 'value'}, element('span', {class: 'grow'}, badge('to be removed', 'bad')), cancel);
     }
-    const control = inputFor(edit.property, edit.value, edit.isFreeText);
+    const control = new ValueEditor(name, {value: edit.value, stored: edit.start, secret, declared, isFreeText: edit.isFreeText}, this.#signal);
+    control.toggle.classList.add('small');
     this.#controls.set(name, control);
     const literal = element('label', {class: 'check', hidden: !isExpanded(edit.value), title: 'Applications get exactly this text, and expand no references in it.'},
       element('input', {
@@ -363,17 +353,12 @@ class PropertyTable {
           this.#renderPending();
         },
       }), 'Literal');
-    control.addEventListener('input', () => {
+    control.element.addEventListener('input', () => {
       edit.value = control.value;
       literal.hidden = !isExpanded(edit.value);
       this.#renderPending();
     });
-    control.addEventListener('keydown', event => event.key === 'Escape' && cancel.click());
-    const reveal = secret && small('Reveal', () => {
-      const isHidden = control.type === 'textarea' ? control.classList.toggle('hidden-text') : (control.type = control.type === 'text' ? 'password' : 'text') !== 'text';
-      reveal.textContent = isHidden ? 'Reveal' : 'Hide';
-      reveal.ariaLabel = `${reveal.textContent} ${name}`;
-    });
+    control.element.addEventListener('keydown', event => event.key === 'Escape' && cancel.click());
     const verb = secret ? 'Mark as ordinary' : 'Mark as secret';
     const mark = mayChange({key: secretsOf(this.#place) + name}) && small(verb, async () => {
       if (await declare(name, verb, secretsOf(this.#place), secret)) {
@@ -381,8 +366,8 @@ class PropertyTable {
         change({property: {...edit.property, secret: found.secret}})();
       }
     }, `${verb}: ${name}`);
-    return [control, bar(cancel, reveal, mark, hasKeyIn(edit.property, edit.layer) && small('Remove', change({isRemoved: true})),
-      ['select-one', 'number', 'date'].includes(control.type) && small('As text', change({isFreeText: true}), `Edit ${name} as text`), literal)];
+    return [control.element, bar(cancel, control.toggle, mark, hasKeyIn(edit.property, edit.layer) && small('Remove', change({isRemoved: true})),
+      control.isTyped && small('As text', change({isFreeText: true}), `Edit ${name} as text`), literal)];
   }
 
   /** The focus returns to the property that was edited last, because the control that has it disappears. */
@@ -403,18 +388,23 @@ class PropertyTable {
       this.#filter.value = known ? name : this.#filter.value;
       this.#view.value = known ? 'all' : this.#view.value;
       const [{secret}] = await withMasks([{key: folderOf(this.#place) + path}], this.#place.prefix);
-      await this.#begin(known ?? {name, path, secret, instances: {}}, !known);
+      this.#begin(known ?? {name, path, secret, instances: {}}, !known);
     }
   }
 
   async #review() {
-    const [unreadable] = [...this.#edits].filter(([name, edit]) => !edit.isRemoved && this.#controls.get(name)?.validity.badInput);
+    const [unreadable] = [...this.#edits].filter(([name, edit]) => !edit.isRemoved && this.#controls.get(name)?.isIncomplete);
     if (unreadable) {
       throw new Error(`The value of ${unreadable[0]} is incomplete or invalid.`);
     }
+    const reviewed = [...this.#edits.keys()];
     const changes = await changesOf(this.#edits, this.#place);
-    if (await review(`Review the changes to ${this.#place.application}`, 'Save', changes, {prefix: this.#place.prefix, update: creating(changes)})) {
-      this.#discard(this.#edits.keys());
+    const saved = new Set();
+    await review(`Review the changes to ${this.#place.application}`, 'Save', changes,
+      {prefix: this.#place.prefix, update: creating(changes), onSaved: keys => keys.forEach(key => saved.add(key))});
+    if (saved.size > 0 || changes.length === 0) {
+      const unsaved = new Set(changes.filter(({key}) => !saved.has(key)).map(({write}) => write.property));
+      this.#discard(reviewed.filter(name => !unsaved.has(name)));
     }
   }
 }

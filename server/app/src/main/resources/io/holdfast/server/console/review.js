@@ -7,6 +7,7 @@ import {difference, sameValue} from './diff.js';
 import {address, badge, bar, button, closed, count, dialog, element, field, fill, form, input, note, problem, say, submit} from './dom.js';
 import {guessTarget, proposedName, saveAsDraft, targetOf} from './draft.js';
 import {NO_CORRECTIONS, correctionsFor} from './layers.js';
+import {TEXT} from './literal.js';
 import {changed} from './live.js';
 import {Overrides} from './overrides.js';
 import {DEFAULT_PREFIX, prefixOf} from './places.js';
@@ -84,6 +85,21 @@ const toRequest = ({key, before, after, lease = before?.lease}) => ({
 /** Only a transaction can attach a new key to a lease. */
 const attachesLease = ({before, after, lease}) => Boolean(after && lease) && lease !== before?.lease;
 
+/** Whether the keys have been written since the review read them, and hold what the changes want. */
+async function areStored(changes) {
+  const isStored = async ({key, before, after}) => {
+    const now = await api.read(key);
+    return now?.modRevision !== before?.modRevision && sameEntry(now, after && {...after, contentType: after.contentType ?? now?.contentType});
+  };
+  return await isStored(changes[0]) && (await Promise.all(changes.slice(1).map(isStored))).every(Boolean);
+}
+
+/** The dialog of the review that is open. */
+let latest;
+
+/** What was typed into the last review that was cancelled, with its keys. */
+let cancelled;
+
 /**
  * Shows changes in a dialog. Resolves with APPLIED, with DRAFTED after it has opened the draft's page, or with undefined.
  *
@@ -97,8 +113,9 @@ const attachesLease = ({before, after, lease}) => Boolean(after && lease) && lea
  * @param {Function} [options.correct] instead of `update`: resolves with the corrections for the selected changes, and may add `createDraft`
  * @param {string} [options.message] is proposed for the history
  * @param {object} [options.replaced] the draft that the changes are a new version of
+ * @param {function(string[])} [options.onSaved] is given the keys that were written or put into the draft; the user can leave out others
  */
-export async function review(title, verb, changes, {notes = [], prefix, update, correct: given, message = '', replaced} = {}) {
+export async function review(title, verb, changes, {notes = [], prefix, update, correct: given, message = '', replaced, onSaved = () => {}} = {}) {
   const root = prefix ?? await prefixOf([...changes.map(({key}) => key), ...(update?.keys ?? []).map(name => update.target + name)]);
   const correct = given ?? (all => (update && root !== undefined ? correctionsFor(update, all, root) : Promise.resolve(NO_CORRECTIONS)));
   // Equal keys in another order give other properties.
@@ -106,8 +123,18 @@ export async function review(title, verb, changes, {notes = [], prefix, update, 
     say('No changes to apply.');
     return undefined;
   }
-  const shown = new Review(title, verb, changes, {notes, prefix: root, correct, message, replaced});
+  // A second request for a review can start before the first dialog blocks the page.
+  if (latest?.open) {
+    return undefined;
+  }
+  const shown = new Review(title, verb, changes, {notes, prefix: root, correct, message, replaced, onSaved});
+  latest = shown.box;
+  if (changes.some(({key}) => cancelled?.keys.has(key))) {
+    shown.typed = cancelled.typed;
+  }
   await closed(shown.box);
+  latest = undefined;
+  cancelled = shown.outcome ? undefined : {keys: new Set(changes.map(({key}) => key)), typed: shown.typed};
   return shown.outcome;
 }
 
@@ -143,9 +170,13 @@ class Review {
   #prefix;
   #correct;
   #replaced;
+  #onSaved;
+  /** Whether an earlier attempt to write the selected changes may have succeeded. */
+  #mayBeWritten = false;
   outcome;
 
-  constructor(title, verb, changes, {notes, prefix, correct, message, replaced}) {
+  constructor(title, verb, changes, {notes, prefix, correct, message, replaced, onSaved}) {
+    this.#onSaved = onSaved;
     this.#prefix = prefix;
     this.#correct = correct;
     this.#replaced = replaced;
@@ -162,6 +193,16 @@ class Review {
     this.box.append(revealSwitch());
     this.box.className = 'wide';
     this.#render();
+  }
+
+  get typed() {
+    return {message: this.#message.value, minutes: this.#duration.text};
+  }
+
+  set typed({message, minutes}) {
+    this.#message.value = message || this.#message.value;
+    this.#duration.text = minutes || this.#duration.text;
+    this.#showButtons();
   }
 
   #chosen() {
@@ -264,8 +305,9 @@ class Review {
 
   #showButtons() {
     this.#duration.offer(this.#canBeTemporary());
-    const buttons = this.#mustBeDraft() ? [submit(this.#needsApproval ? 'Request approval' : 'Save as draft')] : [submit(this.#verb),
-      this.#target() !== undefined && button('Save as draft', () => this.#saveDraft().catch(failure => this.#render(failure.message)))];
+    const {emergency} = this.#overrides.selected;
+    const buttons = this.#mustBeDraft() ? [submit(emergency ? this.#verb : this.#needsApproval ? 'Request approval' : 'Save as draft')] : [submit(this.#verb),
+      !emergency && this.#target() !== undefined && button('Save as draft', () => this.#saveDraft().catch(failure => this.#render(failure.message)))];
     while (this.#cancel.previousSibling) {
       this.#cancel.previousSibling.remove();
     }
@@ -310,7 +352,7 @@ class Review {
     return element('div', {class: 'change'},
       bar(element(tick ? 'label' : 'span', {class: 'check key'}, tick, element('span', {}, shownName(key))), kind),
       warning && element('p', {class: 'notice warn'}, warning), change.note && note(change.note), values,
-      before && after && before.contentType !== after.contentType
+      before && after && (before.contentType ?? TEXT) !== (after.contentType ?? TEXT)
         && note(`The content type changes from ${before.contentType} to ${after.contentType ?? 'none'}.`));
   }
 
@@ -351,6 +393,7 @@ class Review {
       {overrides: this.#overrides, message: this.#message.isConnected ? this.#message.value : undefined,
         replaced: this.#replaced, needsApproval: this.#needsApproval, create: this.#corrections.createDraft, durationSeconds: this.#duration.seconds});
     if (name) {
+      this.#onSaved(this.#chosen().map(({key}) => key));
       this.outcome = DRAFTED;
       this.box.close();
       location.hash = address('rollout', name);
@@ -398,10 +441,12 @@ class Review {
   async #write(step) {
     const isWhole = this.#stepKeys === Infinity;
     const obstacle = isWhole && step.length > 1 && this.#preview.findings.some(exceedsRevision) ? 'The changes are too large for one revision.'
-      : await this.#overrides.send(headers => writeAtOnce(step, {...api.messageHeader(this.#message.value), ...headers}, isWhole));
+      : await this.#overrides.send(headers => this.#send(step, {...api.messageHeader(this.#message.value), ...headers}, isWhole));
     if (!obstacle) {
       const written = new Set(step);
       this.#written += step.length;
+      this.#mayBeWritten = false;
+      this.#onSaved(step.map(({key}) => key));
       this.#changes = this.#changes.filter(change => !written.has(change));
       this.#corrections = {...this.#corrections, required: this.#corrections.required.filter(change => !written.has(change))};
       this.#showTally();
@@ -409,7 +454,27 @@ class Review {
     return obstacle;
   }
 
+  /** After a lost response or a conflict, the keys show whether the step has been written, as by an earlier attempt. */
+  async #send(step, headers, mayUpload) {
+    try {
+      return await writeAtOnce(step, headers, mayUpload);
+    } catch (failure) {
+      // If the keys cannot be read either, the write's own failure is reported.
+      if ((failure.status === 412 || api.isUnconfirmed(failure)) && await areStored(step).catch(() => false)) {
+        return undefined;
+      } else if (!api.isUnconfirmed(failure)) {
+        throw failure;
+      }
+      this.#mayBeWritten = true;
+      throw new Error(`${failure.message.replace(/\.?$/, '.')} The changes may have been written. Choose “${this.#verb}” again to make sure; `
+        + 'they are not written twice.', {cause: failure});
+    }
+  }
+
   #progress() {
+    if (this.#mayBeWritten) {
+      return 'Your earlier attempt may have been written before that';
+    }
     return this.#written === 0 ? 'Nothing was written' : `Stopped after writing ${count(this.#written, 'key')}`;
   }
 
@@ -417,7 +482,10 @@ class Review {
   async #conflict(keys) {
     const contested = await Promise.all(this.#changes.filter(change => keys.includes(change.key))
       .map(async change => ({...change, theirs: {before: change.before}, before: await api.read(change.key), skipped: true})));
-    this.#changes = [...contested, ...this.#changes.filter(change => !keys.includes(change.key))];
+    // The new name of a renamed key must get the other client's value.
+    const moved = new Map(contested.filter(({movedTo}) => movedTo).map(({movedTo, before}) => [movedTo, before]));
+    this.#changes = [...contested, ...this.#changes.filter(change => !keys.includes(change.key))]
+      .map(change => (moved.has(change.key) ? {...change, after: moved.get(change.key) ?? change.after, skipped: true} : change));
     this.#render(`Conflict: another client has modified ${count(keys.length, 'key')}. `
       + `${this.#progress()}. Select a key to overwrite their change with yours.`);
   }

@@ -1,46 +1,26 @@
 // One draft or rollout: its state, its stages, its instances and its changes.
 import * as api from './api.js';
 import {deadlineSection} from './deadline.js';
-import {difference} from './diff.js';
+import {difference, listDifference} from './diff.js';
 import {address, badge, bar, button, count, duration, element, facts, note, problem, table, time} from './dom.js';
-import {evidenceTable, remarks} from './evidence.js';
-import {every, livePart, onChange, replaceablePart, throttled} from './live.js';
+import {explained} from './errors.js';
+import {evidenceTable} from './evidence.js';
+import {NEVER, livePart, load, onChange, replaceablePart} from './live.js';
 import {addressOf, concerns, placeOf} from './places.js';
 import {planView} from './plan.js';
 import {findingList, isApproval, readPreview} from './preview.js';
 import {kindOf} from './review.js';
-import {alertsPart, applicationOf, hasStoppedRestarts, isActive, layersOf, mayWriteAll, referenceOf, restartsAtOnce, stageText, stateBadge} from './rollouts.js';
+import {alertsPart, applicationOf, isActive, labelBadge, layersOf, offered, referenceOf, restartsAtOnce, stageText, stateBadge} from './rollouts.js';
 import {actionsFor} from './steering.js';
 import {keyLink, shownName} from './text.js';
 
 const RECORDS = 'holdfast/rollouts/records/';
 const POLL_MILLIS = 1000;
-const POLLS_PER_IDLE_POLL = 3;
+const IDLE_POLL_MILLIS = 3000;
 const TIMEOUT_MILLIS = 30_000;
 const SHOWN_STEP = 50;
-const PHASES = {
-  choosing: 'Selecting instances',
-  delivering: 'Waiting for the instances to report',
-  baking: 'Baking',
-  confirming: 'Checking readiness',
-};
 
-/** By state: its name and mood. */
-const INSTANCE_STATES = {
-  waiting: ['using stored values'],
-  pending: ['applying', 'warn'],
-  healthy: ['healthy', 'good'],
-  'not-ready': ['not ready, as before', 'warn'],
-  failed: ['failed', 'bad'],
-  ineligible: ['excluded from stages'],
-};
-
-const AWAITS_RESTART = ['waiting for a restart', 'warn'];
-
-/** The rollout says only how many instances lack its values, so none is shown as using them. */
-const REPORTING = ['reporting'];
-
-const readRollout = path => api.get(path, {}, AbortSignal.timeout(TIMEOUT_MILLIS));
+const readRollout = path => api.get(path);
 const differs = (one, other) => ['state', 'conflicts', 'rejection', 'draftId', 'needsApproval', 'mayApprove']
   .some(fact => JSON.stringify(one[fact]) !== JSON.stringify(other[fact]));
 
@@ -56,46 +36,54 @@ export async function rolloutPage(name, signal) {
   const [title, plan] = [replaceablePart(), replaceablePart()];
   let planIsOutdated = true;
   let shown;
-  const poll = throttled(async () => {
-    if (signal.aborted) {
-      return;
-    }
+  const display = (current, trouble) => {
     const before = rollout;
-    let trouble;
-    try {
-      const current = await readRollout(path);
-      if (planIsOutdated || differs(current, before)) {
-        planIsOutdated = false;
-        const preview = await previewOf(current).catch(failure => {
-          planIsOutdated ||= failure.isPassing !== false;
-          return {content: problem(failure.message)};
-        });
-        if (differs(await readRollout(path), current)) {
-          planIsOutdated = true;
-          poll();
-          return;
-        }
-        shown = preview;
-        plan.show(shown.content);
-        planIsOutdated ||= shown.draftId !== undefined && shown.draftId !== current.draftId;
-      }
-      rollout = current;
-    } catch (failure) {
-      planIsOutdated = true;
-      if (!shown) {
-        plan.show([]);
-      }
-      trouble = failure.status === 404 ? await whyGone(rollout) : `This page is out of date. ${failure.message}`;
-    }
+    rollout = current;
     title.show(summary(rollout, trouble, poll, openedId, shown?.draftId));
-    [...progress, instances].forEach(one => one.refresh());
+    [...progress, instances, events].forEach(one => one.refresh());
     if (differs(rollout, before)) {
       changes.reload();
       arrange();
     }
+  };
+  const {update: poll} = load(signal, {
+    async read() {
+      const current = await readRollout(path);
+      if (!planIsOutdated && !differs(current, rollout)) {
+        return {current};
+      }
+      planIsOutdated = false;
+      const preview = await previewOf(current).catch(failure => {
+        planIsOutdated ||= failure.isPassing !== false;
+        return {content: problem(failure.message)};
+      });
+      return {current, preview, isOvertaken: differs(await readRollout(path), current)};
+    },
+    show({current, preview, isOvertaken}) {
+      if (isOvertaken) {
+        planIsOutdated = true;
+        poll();
+        return;
+      }
+      if (preview) {
+        shown = preview;
+        plan.show(shown.content);
+        planIsOutdated ||= shown.draftId !== undefined && shown.draftId !== current.draftId;
+      }
+      display(current);
+    },
+    async fail(failure) {
+      planIsOutdated = true;
+      if (!shown) {
+        plan.show([]);
+      }
+      display(rollout, failure.status === 404 ? await whyGone(rollout) : `This page is out of date. ${failure.message}`);
+    },
+    everyMillis: () => (isActive(rollout) || rollout.restarting ? POLL_MILLIS : IDLE_POLL_MILLIS),
   });
-  const part = render => livePart(signal, () => false, async () => render());
+  const part = render => livePart(signal, () => false, async () => render(), NEVER);
   const progress = [part(() => stages(rollout)), part(() => evidenceTable(rollout))];
+  const events = part(() => eventTable(rollout));
   const alerts = alertsPart(signal, rollout.layers, () => rollout.state !== 'completed');
   const instances = instancesPart(part, () => rollout);
   const changes = changesPart(part, path, rollout);
@@ -104,8 +92,6 @@ export async function rolloutPage(name, signal) {
   const ofChanges = rollout.keys > 0 ? [plan, changes] : [];
   const arrange = () => body.append(...(rollout.state === 'draft' ? [...ofChanges, instances] : [instances, ...ofChanges]));
   arrange();
-  let ticks = 0;
-  every(POLL_MILLIS, () => (isActive(rollout) || rollout.restarting || ++ticks % POLLS_PER_IDLE_POLL === 0) && poll(), signal);
   const place = applicationOf(rollout);
   onChange(key => {
     const changesLayers = key === undefined || layersOf(rollout).some(layer => concerns(placeOf(layer))(key));
@@ -115,11 +101,10 @@ export async function rolloutPage(name, signal) {
     }
   }, signal);
   title.show(summary(rollout, undefined, poll, openedId));
-  poll();
   return [
     element('nav', {class: 'trail', 'aria-label': 'Breadcrumb'}, element('a', {href: address('rollouts')}, 'All rollouts'),
       element('a', {href: addressOf('rollouts-of', place)}, shownName(place.application))),
-    title, progress, alerts, body,
+    title, progress, alerts, body, events,
   ];
 }
 
@@ -129,7 +114,7 @@ async function previewOf(rollout) {
     return {content: []};
   }
   const {findings, plan, draftId} = await readPreview({storedDraft: referenceOf(rollout)}, TIMEOUT_MILLIS);
-  const shown = findings.filter(one => !isApproval(one) && (one.kind !== 'permission' || mayWriteAll(rollout)));
+  const shown = findings.filter(one => !isApproval(one) && (one.kind !== 'permission' || offered(rollout, 'delete')));
   const content = [shown.length > 0 && [element('h2', {}, 'If it starts now'), findingList(shown)], element('h2', {}, 'Properties'), planView(plan)];
   return {content, draftId};
 }
@@ -143,16 +128,11 @@ async function whyGone({name, target, layers}) {
 
 const byAt = (user, instant) => instant && [time(instant), user && ` by ${user}`];
 
-const waitingFor = rollout => rollout.waitingFor && element('p', {class: 'prose'}, element('strong', {}, 'Waiting for '), `${rollout.waitingFor}.`);
-
 const skipNotice = ({approvalSkipped: skip}) => skip && element('p', {class: 'notice warn'},
   element('strong', {}, 'Approval skipped', skip.user && ` by ${skip.user}`), skip.reason && `: ${skip.reason}`);
 
-const revertNotice = ({revertedBy}) => revertedBy && element('p', {class: 'notice warn'},
-  element('strong', {}, 'Reverted: '), 'the rollout ', shownName(revertedBy), ' has undone these changes.');
-
 function summary(rollout, trouble, poll, openedId, shownId) {
-  const {name, state, message, reason, conflicts, needsApproval, rejection} = rollout;
+  const {name, state, status, message, reason, conflicts, needsApproval, rejection} = rollout;
   return [
     // Without the ID, buttons that look unchanged would be kept, and would send the former one.
     element('div', {class: 'bar title', 'data-draft-id': rollout.draftId},
@@ -160,17 +140,15 @@ function summary(rollout, trouble, poll, openedId, shownId) {
       element('span', {class: 'grow'}), !trouble && actionsFor(rollout, poll, shownId)),
     trouble && problem(trouble),
     message && element('p', {class: 'prose'}, message),
-    reason && (state === 'rolled-back' || hasStoppedRestarts(rollout)
-      ? problem(element('strong', {}, state === 'rolled-back' ? 'Rolled back: ' : 'Not finished: '), reason) : note(reason)),
-    rollout.stages.length === 0 && waitingFor(rollout),
+    reason && (state === 'rolled-back' ? problem(element('strong', {}, 'Rolled back: '), explained(reason)) : note(explained(reason))),
+    status.problems.map(text => problem(explained(text))),
     conflicts.length > 0 && problem(element('strong', {}, 'Conflict: '), 'keys have changed since this draft was created, so it cannot start. Create a new draft. ',
       conflicts.slice(0, 3).map((key, at) => [at > 0 && ', ', element('code', {}, shownName(key))]), conflicts.length > 3 && ', …'),
     rejection && problem(element('strong', {}, `Rejected by ${rejection.user}: `), rejection.message),
-    revertNotice(rollout),
     skipNotice(rollout),
     deadlineSection(rollout, poll),
-    remarks(rollout),
-    needsApproval && !rejection && element('p', {class: 'notice warn'}, 'It needs the approval of someone other than its author before it can start.'),
+    status.remarks.map(text => element('p', {class: 'notice warn'}, explained(text))),
+    needsApproval && !rejection && conflicts.length === 0 && element('p', {class: 'notice warn'}, 'It needs the approval of someone other than its author before it can start.'),
     needsApproval && rollout.draftId !== openedId
       && problem(element('strong', {}, 'Changed: '), 'other changes have altered what this draft does since you opened it. Review its properties again.'),
     facts([['Layers', element('span', {class: 'key'}, layersOf(rollout).map((layer, at) => [at > 0 && ' ', shownName(layer)]))], ['Created', byAt(rollout.author, rollout.createdAt)],
@@ -186,47 +164,29 @@ function selectorText(selector) {
   return /^[\d.]+%$/.test(selector) ? `${selector} of the instances` : selector;
 }
 
-/** What a stage says, its mood, and how long it has baked. */
-function progressOf({state, stage, stages: all, phase, bakedSeconds, reason}, at) {
-  if (at < stage || (at === stage && state === 'completed' && !reason)) {
-    return ['Passed', 'good', all[at].bakeSeconds];
-  }
-  if (state === 'completed') {
-    return ['Skipped', '', at === stage ? bakedSeconds : 0];
-  }
-  if (at > stage) {
-    return [state === 'rolled-back' ? 'Not reached' : 'Not started', '', 0];
-  }
-  return [...({running: [PHASES[phase] ?? 'Running', 'accent'], paused: ['Paused', 'warn']}[state] ?? ['Rolled back', 'bad']), bakedSeconds];
-}
-
 const stages = rollout => rollout.stages.length > 0 && [
   bar(element('h2', {}, 'Stages'), isActive(rollout) && note(`${stageText(rollout)}, ${count(rollout.chosen, 'instance')} selected`)),
-  element('ol', {class: 'stages', 'aria-label': 'Stages'}, rollout.stages.map(({selector, bakeSeconds}, at) => {
-    const [text, mood, seconds] = progressOf(rollout, at);
-    const baked = Math.min(seconds, bakeSeconds);
+  element('ol', {class: 'stages', 'aria-label': 'Stages'}, rollout.stages.map(({selector, bakeSeconds, bakedSeconds: baked, label}, at) => {
     return element('li', {class: 'card', 'aria-current': isActive(rollout) && at === rollout.stage && 'step'},
-      bar(element('strong', {class: 'prose'}, selectorText(selector))), badge(text, mood),
-      element('progress', {'aria-label': `Bake time of stage ${at + 1}`, max: bakeSeconds || 1, value: bakeSeconds ? baked : Number(mood === 'good')}),
+      bar(element('strong', {class: 'prose'}, selectorText(selector))), labelBadge(label),
+      element('progress', {'aria-label': `Bake time of stage ${at + 1}`, max: bakeSeconds || 1, value: bakeSeconds ? baked : Number(label.level === 'good')}),
       note(bakeSeconds === 0 ? 'No bake time' : `Baked ${duration(baked === bakeSeconds ? baked : Math.floor(baked))} of ${duration(bakeSeconds)}`));
   })),
-  waitingFor(rollout),
 ];
+
+const eventTable = ({events}) => [element('h2', {}, 'Events'), table('Events', ['Time', 'Event'], events.map(({at, text}) => [at && time(at), explained(text)]))];
 
 function instancesPart(part, current) {
   let shown = SHOWN_STEP;
   const made = part(() => {
-    const {state, target, instances, instanceCount, awaitingRestart, stillRunning, unconfirmed} = current();
-    const outdated = new Set((awaitingRestart ?? stillRunning)?.names);
-    const usualState = one => (unconfirmed ? REPORTING : INSTANCE_STATES[state === 'completed' ? 'waiting' : one.state]);
-    const stateOf = one => (outdated.has(one.name) && one.state === 'waiting' ? AWAITS_RESTART : usualState(one));
+    const {target, instances, instanceCount} = current();
     return [
       bar(element('h2', {}, 'Instances'),
-        [...Map.groupBy(instances, stateOf)].map(([[text, mood], some]) => badge(`${some.length} ${text}`, mood))),
-      instances.length === 0 ? note('No instance reports that it reads these layers. Stages need instances that run with ', element('code', {}, 'holdfast.config.report=true'), '.')
+        [...Map.groupBy(instances, one => one.label.text)].map(([text, some]) => labelBadge({...some[0].label, text: `${some.length} ${text}`}))),
+      instances.length === 0 ? note('No instance reports that it reads these layers. Stages need instances that run outside dev mode, and without ', element('code', {}, 'holdfast.config.report=false'), '.')
         : table('Instances', ['Instance', 'State', 'Labels', 'Revision'], instances.slice(0, shown).map(one => [
           [element('strong', {}, shownName(one.name)), one.application && one.application !== placeOf(target).application && note(one.application)],
-          [badge(...stateOf(one)), one.failure && note(one.failure)],
+          [labelBadge(one.label), one.failure && note(one.failure)],
           one.labels.length > 0 && bar(one.labels.map(label => element('code', {}, label))), one.revision])),
       instances.length > shown && bar(button('Show more instances', () => {
         shown *= 2;
@@ -239,7 +199,7 @@ function instancesPart(part, current) {
 }
 
 /** Reads pages as far as they are shown, with the values of secrets, which `difference` masks. */
-function changesPart(part, path, {draftId, keys}) {
+function changesPart(part, path, {draftId, keys, kind}) {
   let shown = SHOWN_STEP;
   let read;
   const forget = () => { read = {changes: [], page: 0, hasMore: true}; };
@@ -251,8 +211,8 @@ function changesPart(part, path, {draftId, keys}) {
       Object.assign(own, {changes: own.changes.concat(changes), page: own.page + 1, hasMore: next !== undefined});
     }
     return [
-      bar(element('h2', {}, 'Keys'), note(count(keys, 'key'))),
-      own.changes.slice(0, shown).map(changeItem),
+      kind === 'shared-layers' ? [element('h2', {}, 'Shared layers'), own.changes.map(listDifference)]
+        : [bar(element('h2', {}, 'Keys'), note(count(keys, 'key'))), own.changes.slice(0, shown).map(changeItem)],
       own.changes.length > shown && bar(button('Show more changes', () => {
         shown *= 2;
         made.refresh();

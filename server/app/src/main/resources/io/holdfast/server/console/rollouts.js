@@ -2,45 +2,36 @@
 import * as api from './api.js';
 import {alertsSection, readAlerts} from './alerts.js';
 import {address, ask, badge, bar, button, count, element, field, fill, input, note, table, time} from './dom.js';
-import {every, livePart} from './live.js';
+import {explained} from './errors.js';
+import {Filter} from './filter.js';
+import {livePart} from './live.js';
 import {addressOf, folderOf, placeOf} from './places.js';
-import {mayChange, mayCreateIn, rights} from './rights.js';
+import {rights} from './rights.js';
 import {shownName} from './text.js';
 
 const POLL_MILLIS = 3000;
-const SHOWN_STEP = 50;
-const MOODS = {running: 'accent', paused: 'warn', completed: 'good', 'rolled-back': 'bad'};
+const MOODS = {good: 'good', busy: 'accent', warning: 'warn', bad: 'bad'};
 
 export const isActive = ({state}) => state === 'running' || state === 'paused';
-/** A completed rollout is not in effect until its instances have restarted. */
-export function stateBadge({state, restarting, awaitingRestart}) {
-  if (state === 'completed' && (restarting || awaitingRestart)) {
-    return restarting ? badge('restarting', 'accent') : badge('restart required', 'warn');
-  }
-  return badge(`${state.replace('-', ' ')}${restarting ? ', restarting' : ''}`, MOODS[state]);
-}
-
+/** The member words the state of each rollout, stage and instance. */
+export const labelBadge = ({text, level}) => badge(text, MOODS[level]);
+export const stateBadge = ({status}) => labelBadge(status.label);
+/** Returns the action if the member offers it. */
+export const offered = ({actions}, name) => actions.find(one => one.name === name);
 export const stageText = ({stage, stages}) => `stage ${stage + 1} of ${stages.length}`;
 /** Whether it restarts instances without stages, as a revert does. */
 export const restartsAtOnce = ({restart, stages}) => Boolean(restart) && stages.length === 0;
-export const hasStoppedRestarts = rollout => restartsAtOnce(rollout) && rollout.reason !== undefined;
 /** Names one draft, whichever other applications use its name. */
 export const referenceOf = ({name, draftId}) => `${name}@${draftId}`;
 /** Updates the count of the inbox at once. */
 export const draftsChanged = () => window.dispatchEvent(new Event('draftschanged'));
 export const rolloutLink = ({name, draftId}) => element('a', {href: address('rollout', referenceOf({name, draftId})), class: 'line'}, element('strong', {}, shownName(name)));
 export const layersOf = ({layers, reachedLayers}) => reachedLayers ?? layers;
-/** Of a draft of several applications, a user may see only some layers. */
-export const mayWriteAll = ({layers, reachedLayers, author}) => layers.every(prefix => (reachedLayers && author !== rights.user ? mayChange({prefix}) : mayCreateIn(prefix)));
 export const applicationOf = rollout => ({...placeOf(layersOf(rollout)[0]), profile: ''});
 const newestFirst = (one, other) => Date.parse(other.createdAt) - Date.parse(one.createdAt);
 
-/** Few users may watch the keys that hold rollouts, so the part also polls. */
-export function polledPart(signal, render) {
-  const part = livePart(signal, () => false, render);
-  every(POLL_MILLIS, part.refresh, signal);
-  return part;
-}
+/** Few users may watch the keys that hold rollouts, so the part polls more often. */
+export const polledPart = (signal, render) => livePart(signal, () => false, render, POLL_MILLIS);
 
 /** @param {function(): boolean} isWanted whether they matter now */
 export function alertsPart(signal, layers, isWanted = () => true) {
@@ -49,7 +40,7 @@ export function alertsPart(signal, layers, isWanted = () => true) {
   return part;
 }
 
-const rolloutsOf = async place => (await api.get('rollouts', {target: folderOf(place), reaching: true})).rollouts.sort(newestFirst);
+const rolloutsOf = async (place, review) => (await api.get('rollouts', {target: folderOf(place), reaching: true, review})).rollouts.sort(newestFirst);
 
 /** Tells the other tabs of an application that some instances do not run with the stored values. */
 export function rolloutBanner(place, signal) {
@@ -66,55 +57,55 @@ export function rolloutBanner(place, signal) {
 
 export function rolloutsTab(place, signal) {
   const folder = folderOf(place);
-  return listing(signal, () => rolloutsOf(place), ({prefix}) => folder.startsWith(prefix) || prefix.startsWith(folder) || prefix.startsWith(`${folder.slice(0, -1)},`), folder);
+  return listing(signal, () => rolloutsOf(place, true), ({prefix}) => folder.startsWith(prefix) || prefix.startsWith(folder) || prefix.startsWith(`${folder.slice(0, -1)},`), folder);
 }
 
 export const rolloutsPage = (name, signal) =>
-  [element('h1', {}, 'Rollouts'), listing(signal, async () => (await api.get('rollouts')).rollouts, () => true, '')];
+  [element('h1', {}, 'Rollouts'), listing(signal, async () => (await api.get('rollouts', {review: true})).rollouts, () => true, '')];
 
 /** @param {string} folder of the application; empty for all */
 function listing(signal, read, isRelevant, folder) {
-  let shown = SHOWN_STEP;
+  const filter = new Filter('Filter rollouts and rules', () => [list, rules].forEach(part => part.refresh()));
   const list = polledPart(signal, async () => {
     const rollouts = (await read()).sort((one, other) => isActive(other) - isActive(one));
-    return [
-      rollouts.length === 0 ? note('No drafts or rollouts. To create one, edit an application’s properties, and choose “Save as draft” when you review the changes.')
-        : table('Drafts and rollouts', ['Rollout', 'State', 'Application', 'Changes', 'Created'], rollouts.slice(0, shown).map(row)),
-      rollouts.length > shown && bar(button('Show more', () => {
-        shown *= 2;
-        list.refresh();
-      })),
-    ];
+    return rollouts.length === 0 ? note('No drafts or rollouts. To create one, edit an application’s properties, and choose “Save as draft” when you review the changes.')
+      : filter.list(rollouts, 'rollout', one => [one.name, one.message, one.author, one.status.label.text, ...layersOf(one)].join(' '),
+        shown => table('Drafts and rollouts', ['Rollout', 'State', 'Application', 'Changes', 'Created'], shown.map(row)));
   });
-  const rules = polledPart(signal, async () => rulesSection((await api.get('approval-rules')).rules.filter(isRelevant), folder, rules.refresh));
-  return [list, alertsPart(signal, [folder]), rules];
+  const rules = polledPart(signal, async () => rulesSection((await api.get('approval-rules')).rules.filter(isRelevant), folder, rules.refresh, filter));
+  return [bar(filter.input), list, alertsPart(signal, [folder]), rules];
 }
+
+/** What the badge does not say. */
+export const statusNote = ({status: {label, summary}}) => summary !== label.text && note(explained(summary));
 
 const row = rollout => [
   [rolloutLink(rollout), rollout.message && note(rollout.message)],
-  [stateBadge(rollout), isActive(rollout) && note(stageText(rollout)), rollout.state === 'draft' && rollout.approver && note(`approved by ${rollout.approver}`),
-    rollout.rejection && note(`rejected by ${rollout.rejection.user}`),
-    (rollout.state === 'rolled-back' || hasStoppedRestarts(rollout)) && note(rollout.reason)],
+  [stateBadge(rollout), statusNote(rollout)],
   element('a', {href: addressOf('rollouts-of', applicationOf(rollout)), class: 'key line'}, shownName(layersOf(rollout).join(' '))),
   element('span', {class: 'whole'}, count(rollout.keys, 'key')),
   [time(rollout.createdAt, true), rollout.author && note(`by ${rollout.author}`)],
 ];
 
-function rulesSection(rules, folder, refresh) {
+function rulesSection(rules, folder, refresh, filter) {
   const mayManage = rights.usersOn && rights.root;
   const add = () => ask('Require approval', 'Require approval',
-    data => api.change('PUT', 'approval-rules', {prefix: data.get('prefix').trim(), approverRole: data.get('role').trim() || undefined}),
+    data => api.change('PUT', 'approval-rules', {prefix: data.get('prefix').trim(), approverRole: data.get('role').trim() || undefined, approvers: data.get('approvers'), stages: data.get('stages').trim()}),
     note('Direct writes under the prefix will be refused, as will other keys and documents that set its properties. These then change only through drafts that another user has approved.'),
     field('Prefix', input('prefix', {value: folder, required: true, class: 'key'})),
-    field('Role that approvers need (optional)', input('role'))).then(refresh);
+    field('Role that approvers need (optional)', input('role')),
+    field('Number of approvers', input('approvers', {type: 'number', min: 1, max: 10, value: 1, required: true, class: 'short'})),
+    field('Stages of every rollout (optional)', input('stages', {value: '1@1m,100%', class: 'key'})),
+    note('Separated by commas, each with its bake time after @. Only an emergency skips them.')).then(refresh);
   const remove = prefix => ask('Remove the approval rule', 'Remove', () => api.change('DELETE', 'approval-rules', {prefix}),
     note('Anyone with write permission can then change ', element('code', {}, prefix), ' directly.')).then(refresh);
   return [
     bar(element('h2', {class: 'grow'}, 'Approval rules'), mayManage && button('Require approval', add)),
     rules.length === 0 ? note(rights.usersOn ? 'There are no approval rules here.' : 'Approval rules require authentication to be enabled.')
-      : table('Approval rules', ['Prefix', 'Approvers', ...(mayManage ? ['Action'] : [])], rules.map(({prefix, approverRole}) => [
+      : filter.list(rules, 'rule', rule => [rule.prefix, rule.approverRole].join(' '), shown => table('Approval rules', ['Prefix', 'Approvers', 'Stages', ...(mayManage ? ['Action'] : [])], shown.map(({prefix, approverRole, approvers, stages}) => [
         element('span', {class: 'key'}, shownName(prefix)),
-        approverRole ? `Users with write permission and the role ${approverRole}` : 'Users with write permission',
-        ...(mayManage ? [button('Remove', () => remove(prefix), {'aria-label': `Remove the rule for ${prefix}`, class: 'danger whole'})] : [])])),
+        `${count(approvers, 'user')} with write permission${approverRole ? ` and the role ${approverRole}` : ''}`,
+        stages ? element('span', {class: 'key'}, stages) : 'None',
+        ...(mayManage ? [button('Remove', () => remove(prefix), {'aria-label': `Remove the rule for ${prefix}`, class: 'danger whole'})] : [])]))),
   ];
 }

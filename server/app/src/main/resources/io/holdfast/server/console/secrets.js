@@ -16,8 +16,8 @@ export async function withMasks(entries, prefix) {
   return entries.map((entry, at) => ({...entry, secret: found[at]?.secret ?? true, masks: entry.value && found[at]?.masks}));
 }
 
-/** For each line of an entry's value, the [from, to] of its secret part, or undefined. An earlier release says nothing, which masks all. */
-export function secretSpans({value = '', secret = true, masks}) {
+/** For each line of an entry's value, the [from, to] of its secret part, or undefined. An entry without `secret` is masked as a whole. */
+function secretSpans({value = '', secret = true, masks}) {
   let start = 0;
   let next = 0;
   return value.split('\n').map(line => {

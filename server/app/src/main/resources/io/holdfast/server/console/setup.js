@@ -86,7 +86,7 @@ export async function setupTab(place, signal, profiles) {
   framework.value = (await readProperties(place)).dialect === 'spring' ? 'spring' : 'microprofile';
   framework.addEventListener('change', () => part.refresh());
   const part = livePart(signal, () => false, async () => {
-    const {application, users, settings, proposal} = await describe(place, framework.value);
+    const {application, users, settings} = await describe(place, framework.value);
     return [
       note('Add these lines to your project.',
         mayCreateIn(layerOf(place)) && [' Then ', element('a', {href: addressOf('import-into', place), class: 'inline'}, 'import its configuration file'), '.']),
@@ -97,7 +97,7 @@ export async function setupTab(place, signal, profiles) {
       settings?.tls && note('For a private CA, add ', code('&rootcert=ca.pem'), ' to the URL. If the members require a client certificate, also add ',
         code('&cert=client.pem&key=client.key'), '.'),
       rights.usersOn && rights.root ? access(place, users, profiles, part.refresh) : adminNote(),
-      place.application !== SHARED && sharedLayersSection(place, application, proposal),
+      place.application !== SHARED && sharedLayersSection(place, application),
       encryptionSection(place, application.encryption),
       rights.root && place.application !== SHARED && bar(element('h2', {class: 'grow'}, 'Deletion'), button('Delete application', () => remove(place))),
     ];

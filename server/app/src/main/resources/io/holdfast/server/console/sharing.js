@@ -1,6 +1,6 @@
 // An application's named shared layers. The member decides all of it.
 import * as api from './api.js';
-import {ask, bar, button, count, element, field, fill, input, note, say, table, time} from './dom.js';
+import {address, ask, bar, button, count, element, field, fill, input, note, say} from './dom.js';
 import {previewOf, sentence} from './findings.js';
 import {throttled} from './live.js';
 import {addressOf, folderOf} from './places.js';
@@ -10,8 +10,7 @@ import {shownName} from './text.js';
 
 /** @typedef {{prefix: string, application: string, profile: string}} Place */
 /** @typedef {{sharedLayers: string[], usedBy: string[], usedByOthers: number}} Application */
-/** @typedef {{sharedLayers: string[], author: string}} Proposal */
-/** @typedef {Proposal & {prefix: string, application: string, message: string, createdAt: string, mayApprove: boolean}} WaitingList */
+/** @typedef {{sharedLayers: string[], author: string, rollout: string}} Proposal */
 
 /** @param {string[]} layers */
 const listed = layers => layers.join(', ') || 'none';
@@ -36,34 +35,20 @@ const isUsed = ({usedBy, usedByOthers}) => usedBy.length + usedByOthers > 0;
 export const layerNotices = (place, {application, findings, proposal}) => [
   findings.map(one => element('p', {class: 'notice warn'}, sentence(one))),
   proposal && element('p', {class: 'notice warn'}, `${proposal.author} has asked for other shared layers: ${listed(proposal.sharedLayers)}. `,
-    element('a', {href: addressOf('setup', place), class: 'inline'}, 'The list waits for approval'), '.'),
+    element('a', {href: address('rollout', proposal.rollout), class: 'inline'}, 'See the draft'), '.'),
   isUsed(application) && note('This is a shared layer. Its changes reach ', usersOf(place, application), '.'),
 ];
 
 /**
- * For the inbox.
- *
- * @param {string} title
- * @param {WaitingList[]} lists
- */
-export const waitingListTable = (title, lists) => lists.length > 0 && table(title, ['Application', 'New shared layers', 'Created'],
-  lists.map(({prefix, application, sharedLayers, author, message, createdAt}) => [
-    [element('a', {href: addressOf('setup', {prefix, application, profile: ''})}, shownName(application)), message && note(message)],
-    element('span', {class: 'key'}, listed(sharedLayers)), [time(createdAt, true), note(`by ${author}`)]]));
-
-/**
  * @param {Place} place
  * @param {Application} application
- * @param {Proposal} [proposal]
  */
-export function sharedLayersSection(place, application, proposal) {
+export function sharedLayersSection(place, application) {
   const {sharedLayers} = application;
   const isOffered = !isUsed(application) && mayChange({prefix: folderOf(place)});
   return [
     bar(element('h2', {class: 'grow'}, 'Shared layers'),
-      isOffered && proposal && [button('Review the new list', () => use(place, proposal.sharedLayers, 'Approve'), {class: 'main'}),
-        button('Discard the new list', () => use(place, sharedLayers, 'Discard'))],
-      isOffered && button('Change shared layers', () => use(place, sharedLayers, 'Save'))),
+      isOffered && button('Change shared layers', () => use(place, sharedLayers))),
     isUsed(application) ? note('Other applications use it, so it cannot use shared layers itself.')
       : note(sharedLayers.length > 0 ? ['It uses ', links(place, sharedLayers), '. Later ones take precedence.'] : 'It uses no named shared layer.'),
   ];
@@ -72,13 +57,12 @@ export function sharedLayersSection(place, application, proposal) {
 /**
  * @param {Place} place
  * @param {string[]} initial
- * @param {'Save' | 'Approve' | 'Discard'} verb
  */
-async function use({prefix, application: name}, initial, verb) {
-  const layers = input('layers', {class: 'key', value: initial.join(', '), readOnly: verb !== 'Save'});
+async function use({prefix, application: name}, initial) {
+  const layers = input('layers', {class: 'key', value: initial.join(', ')});
   const message = input('message', {placeholder: 'Why this change is needed', maxlength: 1000, spellcheck: 'true'});
   const shown = element('div', {role: 'status'});
-  const typed = () => ({prefix, name, sharedLayers: layers.value.split(/[\s,]+/).filter(Boolean), approve: verb === 'Approve'});
+  const typed = () => ({prefix, name, sharedLayers: layers.value.split(/[\s,]+/).filter(Boolean)});
   let previewed = '';
   const preview = async () => {
     const request = typed();
@@ -91,17 +75,23 @@ async function use({prefix, application: name}, initial, verb) {
   };
   await preview();
   let result = '';
-  const isDone = await ask(`Shared layers of ${name}`, verb, async () => {
+  let created;
+  const isDone = await ask(`Shared layers of ${name}`, 'Save', async () => {
     if (previewed !== JSON.stringify(typed())) {
       await preview();
       throw new Error('Review what this list changes, and choose Save again.');
     }
-    const {needsApproval, notes} = await api.post('shared-layers/use', typed(), api.messageHeader(message.value));
-    result = needsApproval ? 'The list waits for approval.' : ['Saved.', ...notes].join(' ');
+    const {needsApproval, rollout} = await api.post('shared-layers/use', typed(), api.messageHeader(message.value));
+    result = needsApproval ? 'The list waits for approval.' : 'Saved.';
+    created = rollout;
   }, element('div', {oninput: throttled(preview)}, field('Shared layers, separated by commas', layers), note('Later ones take precedence.')),
-  verb === 'Save' && field('Message (optional)', message), shown);
+  field('Message (optional)', message), shown);
   if (isDone) {
-    window.dispatchEvent(new Event('hashchange'));
-    say(result, 20_000);
+    if (created) {
+      location.hash = address('rollout', created);
+    } else {
+      window.dispatchEvent(new Event('hashchange'));
+    }
+    say(result);
   }
 }

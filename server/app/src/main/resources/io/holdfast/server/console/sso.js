@@ -8,6 +8,9 @@ const SESSION = `holdfast-sso${HOME.pathname}`;
 const TIMEOUT_MILLIS = 15_000;
 const RETRY_MILLIS = 10_000;
 
+/** How long members accept a token after its expiry. */
+const SKEW_MILLIS = 60_000;
+
 /** The part of a token's lifetime after which it is renewed. */
 const RENEW_AFTER = 0.75;
 
@@ -27,11 +30,10 @@ export async function loadSettings() {
   const response = await fetch(new URL('sso.json', HOME)).catch(() => {
     throw new Error('The member is unreachable.');
   });
-  // During a rolling upgrade, a load balancer may choose a member of an older release.
-  if (!response.ok && response.status !== 404) {
+  if (!response.ok) {
     throw new Error(`The member returned HTTP status ${response.status} for its single sign-on settings.`);
   }
-  return response.ok ? response.json() : {};
+  return response.json();
 }
 
 async function usableSettings() {
@@ -190,6 +192,13 @@ export const token = () => load(SESSION)?.token;
 /** Why the last renewal failed; undefined if it did not. */
 export const renewalFailure = () => load(SESSION)?.failure;
 
+/** The tokens of the session that members may still accept. */
+export function validTokens() {
+  const {settings, token: current, idToken, previous} = load(SESSION) ?? {};
+  const others = [previous?.endAt + SKEW_MILLIS > Date.now() && previous.token, settings && isFor(settings.audience, claimsOf(idToken)) && idToken];
+  return [...new Set([current, ...others].filter(Boolean))];
+}
+
 export const forget = () => sessionStorage.removeItem(SESSION);
 
 /** Resolves with what changes in the session. */
@@ -220,7 +229,7 @@ export function renew() {
     renewing = undefined;
     // The user may have signed out meanwhile.
     if (token() === before.token) {
-      save(SESSION, {...before, ...changes});
+      save(SESSION, {...before, ...changes, ...(changes.token && {previous: {token: before.token, endAt: before.endAt}})});
     }
   });
   return renewing;

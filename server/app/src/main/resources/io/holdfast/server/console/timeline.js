@@ -1,6 +1,7 @@
 // The history of an application: who changed which properties, when and why, and the ways back.
 import * as api from './api.js';
 import {bar, button, element, note, time} from './dom.js';
+import {renamesAcross, undoKeys} from './history.js';
 import {CHANGED_LATER, restoringTo} from './layers.js';
 import {livePart} from './live.js';
 import {SHARED, addressOf, concerns, layerOf, placeOf} from './places.js';
@@ -86,6 +87,13 @@ async function rollBack(place, revision) {
 /** Opens the review of the changes that take back one revision. */
 export async function undo(place, revision) {
   const {changes, notes, changedLater} = await readRollback({...parametersOf(place), revision, undo: true});
+  const keys = new Set(changes.map(({key}) => key));
+  // The other name of a renamed key can be in a layer that this history does not cover.
+  const across = await renamesAcross(revision, key => keys.has(key));
+  if (across.renames.length > 0) {
+    await undoKeys(revision, [...keys].map(key => ({key})), across);
+    return;
+  }
   const title = `Undo revision ${revision}`;
   await review(title, 'Undo', changes.map(change => (changedLater?.includes(change.key) ? {...change, ...CHANGED_LATER} : change)),
     {notes, prefix: place.prefix, message: title, update: changedLater && restoringTo(revision - 1, changes.map(({key}) => key), {prefix: ''})});

@@ -1,9 +1,9 @@
 // A folder out of a file, into a file, and into another folder.
 import * as api from './api.js';
 import {codeEditor} from './code.js';
-import {address, bar, button, checkbox, download, element, field, form, input, note, select, submit} from './dom.js';
+import {address, ask, bar, button, checkbox, download, element, field, fill, form, input, note, select, submit} from './dom.js';
 import {folderHeading} from './heading.js';
-import {livePart, within} from './live.js';
+import {NEVER, livePart, within} from './live.js';
 import {addressOf, folderOf, layerOf, storedPlaces} from './places.js';
 import {promote} from './promotion.js';
 import {APPLIED, review, sparingLeases} from './review.js';
@@ -26,6 +26,9 @@ const SWITCHES = {
 };
 const PREVIEW_BYTES = 100_000;
 const FILE_BYTES_MAX = 1.5 * 1024 * 1024;
+
+/** By folder, the text that has not been imported yet, for as long as the tab lasts. */
+const pasted = new Map();
 
 const asFolder = name => (name === '' || name.endsWith('/') ? name : `${name}/`);
 
@@ -55,12 +58,16 @@ export const importTab = (place, signal) => importForm(targetOf(place), signal, 
  * @param {string} [root] the prefix of the applications, if it is known
  */
 async function importForm(prefix, signal, nextPage, root) {
-  const area = await codeEditor('Or paste the text', '', signal);
+  const area = await codeEditor('Or paste the text', pasted.get(prefix) ?? '', signal);
   const file = input('file', {type: 'file'});
   area.element.addEventListener('input', () => {
+    pasted.set(prefix, area.value);
     file.value = '';
     area.showProblems([]);
   });
+  const unused = element('div', {role: 'status'});
+  const showUnused = () => fill(unused, file.files.length > 0 && area.value !== '' && note('The file is imported, and not this text.'));
+  [file, area.element].forEach(control => control.addEventListener('input', showUnused));
   const [replace, ...switches] = Object.entries(SWITCHES).map(([name, label]) => checkbox(name, label));
   const more = element('details', {}, element('summary', {}, 'More options'),
     bar(choice('names'), choice('dialect'), Object.entries(TEXT_OPTIONS).map(([name, label]) => field(label, input(name, {placeholder: 'detect'})))), switches);
@@ -75,13 +82,14 @@ async function importForm(prefix, signal, nextPage, root) {
   const run = async data => {
     const folders = await importInto(asFolder(data.get('target').trim()), file.files[0] ?? new Blob([area.value]), importOptions(data), root).catch(showInPlace);
     if (folders) {
+      pasted.delete(prefix);
       location.hash = nextPage(folders);
     }
   };
   return form(run,
     note('Applications get the same properties as from the file. You review the changes before anything is written.'),
     bar(field('File', file), choice('format'), field('Target folder', input('target', {value: prefix, class: 'key'}))),
-    area.field, replace, more,
+    area.field, unused, replace, more,
     bar(submit('Review changes')));
 }
 
@@ -119,12 +127,12 @@ export function exportPage(prefix, signal) {
     return profile ? {profile} : {noProfiles: true};
   };
   const isPartial = () => style.value === 'application' && !prefix.includes(',') && !mayRead({prefix: layers});
-  const file = async masked => api.exported({
-    prefix, format: format.value, style: style.value, dialect: dialect.value || undefined, revision: revision.value || undefined, masked,
+  const file = async secrets => api.exported({
+    prefix, format: format.value, style: style.value, dialect: dialect.value || undefined, revision: revision.value || undefined, ...secrets,
     ...isPartial() && await readableProfiles(),
   });
   const preview = livePart(signal, within({prefix}), async () => {
-    const [answer, withMasks] = await Promise.all([file(), file(true)]);
+    const [answer, withMasks] = await Promise.all([file({reveal: true}), file({masked: true})]);
     const blob = await answer.blob();
     const [text, hidden] = await Promise.all([blob, await withMasks.blob()].map(one => one.slice(0, PREVIEW_BYTES).text()));
     return [
@@ -135,13 +143,21 @@ export function exportPage(prefix, signal) {
           mask => element('pre', {role: 'region', tabindex: '0', 'aria-label': 'Preview'}, mask ? hidden : text)),
       blob.size > PREVIEW_BYTES && note('The preview is truncated. Download the file to see all of it.'),
     ];
-  });
+  }, NEVER);
   const name = prefix.split('/').findLast(Boolean) ?? 'holdfast';
+  const save = async secrets => download(`${name}.${format.value}`, await (await file(secrets)).blob());
+  const askForSecrets = refusal => {
+    if (refusal.type !== 'has-secrets') {
+      throw refusal;
+    }
+    return ask('Download secrets', 'Download with secrets', () => save({reveal: true}),
+      note('The file has secret or encrypted values in plain text. To leave them out, run holdfast export --no-secrets.'));
+  };
   return [
     folderHeading(prefix, 'export'),
     element('div', {class: 'bar', oninput: preview.refresh}, field('Style', style), field('Format', format), field('Dialect', dialect),
       field('As of revision', revision),
-      button('Download', async () => download(`${name}.${format.value}`, await (await file()).blob()), {class: 'main'})),
+      button('Download', () => save().catch(askForSecrets), {class: 'main'})),
     preview,
   ];
 }

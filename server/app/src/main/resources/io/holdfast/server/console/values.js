@@ -3,6 +3,8 @@ import {element, input} from './dom.js';
 import {concealedValue} from './secrets.js';
 import {excerpt, shownName} from './text.js';
 
+const EXCERPT_CHARS = 200;
+const CONTEXT_CHARS = 20;
 const WHOLE_NUMBERS = ['byte', 'short', 'int', 'long', 'big-integer'];
 const DECIMALS = ['float', 'double', 'big-decimal'];
 const EXAMPLES = {
@@ -16,7 +18,21 @@ const RULES = {
 
 export const quiet = text => element('span', {class: 'quiet'}, text);
 
-export const shownProperty = ({secret = false}, value) => concealedValue({value, secret}, text => element('code', {}, excerpt(text, 200)));
+function commonLength(one, other) {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) {
+    length++;
+  }
+  return length;
+}
+
+/** A long value is shown from where it differs from the most similar of the `others`, beside which it appears. */
+export function shownProperty({secret = false}, value, others = []) {
+  const common = Math.max(0, ...others.filter(other => other !== undefined && other !== value).map(other => commonLength(value, other)));
+  const start = common > EXCERPT_CHARS - CONTEXT_CHARS ? common - CONTEXT_CHARS : 0;
+  return concealedValue({value, secret},
+    text => element('code', {}, excerpt(text === value && start > 0 ? `…${text.slice(start).toWellFormed()}` : text, EXCERPT_CHARS)));
+}
 
 /** The value that the filter and the sort order may use. */
 export const openValue = ({secret, value = ''}) => (secret ? '' : value);
@@ -35,7 +51,7 @@ export const rulesOf = ({type, required, restartRequired, buildTime, values = []
 ].filter(Boolean).join(', ');
 
 /**
- * A control whose `value` is the text to store. The member checks it; the control only helps to type it, and
+ * A control for a single line, whose `value` is the text to store. The member checks it; the control only helps to type it, and
  * is a text field wherever another would change the current value.
  */
 export function inputFor({name, secret, declared = {}}, value, isFreeText = false) {
@@ -44,9 +60,7 @@ export function inputFor({name, secret, declared = {}}, value, isFreeText = fals
   const choices = type === 'boolean' ? ['true', 'false'] : values;
   const isTyped = !list && !isFreeText && !value.includes('${');
   let control;
-  if (/[\r\n]/.test(value)) {
-    control = element('textarea', {...common, rows: 4, spellcheck: 'false', class: secret ? 'key hidden-text' : 'key'});
-  } else if (secret) {
+  if (secret) {
     control = input('value', {...common, type: 'password', autocomplete: 'new-password'});
   } else if (isTyped && choices.length > 0) {
     control = element('select', common, [...new Set([value, ...choices])].sort((one, other) => choices.indexOf(one) - choices.indexOf(other))

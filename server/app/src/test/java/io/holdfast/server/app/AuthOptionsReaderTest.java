@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.UsageException;
+import io.holdfast.server.console.ConsoleSso;
 import io.holdfast.server.member.config.AuthOptions;
-import io.holdfast.server.rest.ConsoleSso;
 import io.holdfast.server.token.JwtOptions;
 import io.holdfast.server.token.SigningMethod;
 import java.nio.file.Path;

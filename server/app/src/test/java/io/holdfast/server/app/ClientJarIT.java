@@ -1,6 +1,7 @@
 package io.holdfast.server.app;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -112,6 +113,21 @@ class ClientJarIT {
       Map<?, ?> commands = (Map<?, ?>) all.getClass().getMethod("getSubcommands").invoke(all);
       assertEquals(CommandLineRunner.commandLine().getSubcommands().keySet(), commands.keySet());
     }
+  }
+
+  @Test
+  void grpcFindsAlpnWithoutTheDefaultTlsContext() throws Exception {
+    URL[] only = {jar.toUri().toURL()};
+    try (URLClassLoader loader = new URLClassLoader(only, ClassLoader.getPlatformClassLoader())) {
+      Class<?> probe = loader.loadClass("io.grpc.okhttp.internal.Platform");
+      Object platform = probe.getMethod("get").invoke(null);
+      assertEquals("JdkAlpnPlatform", platform.getClass().getSimpleName());
+    }
+    StringWriter code = new StringWriter();
+    PrintWriter out = new PrintWriter(code);
+    String[] arguments = {"-c", "-p", "-cp", jar.toString(), "io.grpc.okhttp.internal.Platform"};
+    assertEquals(0, ToolProvider.findFirst("javap").orElseThrow().run(out, out, arguments));
+    assertFalse(code.toString().contains("SSLContext.getDefault"));
   }
 
   private static String dependenciesOfOwnClasses() {

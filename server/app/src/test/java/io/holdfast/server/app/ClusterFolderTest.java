@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.crypto.KeySource;
 import io.holdfast.server.error.StartupException;
@@ -338,7 +339,7 @@ class ClusterFolderTest {
         new ProcessBuilder(
                 "sh",
                 "-c",
-                "tar -C \"$0\" -cf - . | sh ../packaging/install-member \"$1\"",
+                "tar -C \"$0\" -cf - . | sh ../../src/main/packaging/install-member \"$1\"",
                 cluster.resolve("a").toString(),
                 host.toString())
             .redirectErrorStream(true)

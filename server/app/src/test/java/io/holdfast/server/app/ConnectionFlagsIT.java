@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the packaged program asks of connections, by its flags. */
 @Tag("process")
+@Tag("member-operations")
 @ExtendWith(PackagedServer.ClassCache.class)
 @Timeout(180)
 class ConnectionFlagsIT {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.driver.internal.settings.SrvLookup;
 import io.holdfast.driver.testing.FakeNames;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;

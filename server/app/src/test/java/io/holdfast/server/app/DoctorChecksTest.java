@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.tls.DevelopmentCa;
 import java.io.IOException;

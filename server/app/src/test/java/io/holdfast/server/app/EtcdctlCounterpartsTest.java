@@ -14,10 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * docs/reference/etcdctl.md gives a reason for exactly those commands and flags that are missing
- * here.
- */
+/** docs/migrate/etcd.md gives a reason for exactly the commands and flags missing here. */
 @Tag("unit")
 class EtcdctlCounterpartsTest {
   /** The commands of etcdctl 3.7.5, each with its own flags. */
@@ -78,7 +75,7 @@ class EtcdctlCounterpartsTest {
 
   private static Set<String> listed() throws IOException {
     return Pattern.compile("(?m)^\\| `([^|]+)` \\| \\S.* \\|$")
-        .matcher(Files.readString(Path.of("../docs/reference/etcdctl.md")))
+        .matcher(Files.readString(Path.of("../../docs/migrate/etcd.md")))
         .results()
         .flatMap(row -> Stream.of(row.group(1).split("`, `", -1)))
         .collect(Collectors.toCollection(TreeSet::new));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.pem.Identity;
 import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.pem.PemFile;
@@ -60,7 +61,8 @@ final class FolderFixture {
   /** Runs a script, in which {@code $0} is {@code install-member}. */
   String sh(int exitCode, String script) throws IOException, InterruptedException {
     Path output = directory.resolve("output");
-    String installer = Path.of("../packaging/install-member").toAbsolutePath().toString();
+    String installer =
+        Path.of("../../src/main/packaging/install-member").toAbsolutePath().toString();
     ProcessBuilder process = new ProcessBuilder("sh", "-ec", script, installer);
     process.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
     int actual =

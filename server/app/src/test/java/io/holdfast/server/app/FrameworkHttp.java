@@ -1,6 +1,7 @@
 package io.holdfast.server.app;
 
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.rest.http.ServedMember;
 import io.quarkus.arc.Arc;
 import io.quarkus.test.Mock;

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Attacks on the listeners and files of other stores, against two members with a heap of 256 MB,
- * one with and one without TLS. {@code docs/security/known-attacks.md} lists all.
+ * one with and one without TLS. {@code docs/internals/security.md} lists all.
  */
 @Tag("process")
 @ExtendWith(PackagedServer.ClassCache.class)

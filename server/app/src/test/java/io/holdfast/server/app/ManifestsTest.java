@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.server.app.flag.Flag;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.Flags;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.member.config.StatefulSet;
@@ -35,7 +36,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 /** Holds the Kubernetes manifests and the Dockerfile against what the server really has. */
 @Tag("unit")
 class ManifestsTest {
-  private static final Path ROOT = Path.of("..");
+  private static final Path ROOT = Path.of("../..");
   private static final Path BASE = ROOT.resolve("k8s/base");
   private static final Path DOCKERFILE = ROOT.resolve("src/main/docker/Dockerfile.jvm");
   private static final List<String> PROBES = List.of("started", "ready", "live");
@@ -177,7 +178,7 @@ class ManifestsTest {
   void scrapingByAnnotationsYieldsAJobThatTheAlertsSelect() throws IOException {
     List<String> selectors =
         Pattern.compile("job=~\"([^\"]+)\"")
-            .matcher(Files.readString(ROOT.resolve("monitoring/alerts.yaml")))
+            .matcher(Files.readString(ROOT.resolve("src/main/monitoring/alerts.yaml")))
             .results()
             .map(found -> found.group(1))
             .toList();

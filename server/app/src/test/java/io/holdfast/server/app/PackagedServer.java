@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /** The packaged program as a process of its own, for tests that look at it from outside. */
 final class PackagedServer implements AutoCloseable {
   private static final Path PROGRAM = Path.of("target", "quarkus-app", "quarkus-run.jar");
-  private static final Path LAUNCHER = Path.of("..", "holdfast").toAbsolutePath();
+  private static final Path LAUNCHER = Path.of("../..", "holdfast").toAbsolutePath();
   private static final long SECONDS_MAX = 120;
 
   private final Process process;
@@ -48,6 +48,8 @@ final class PackagedServer implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
+    // As in the launcher; otherwise Netty causes a warning from Java 24 on.
+    command.add("-Dsun.misc.unsafe.memory.access=allow");
     command.addAll(List.of("-jar", PROGRAM.toAbsolutePath().toString()));
     command.addAll(arguments);
     return new PackagedServer(

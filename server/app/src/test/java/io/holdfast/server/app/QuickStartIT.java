@@ -35,7 +35,7 @@ class QuickStartIT {
         "the member has no class cache");
 
     Path classes = folder.resolve("classes.log");
-    ProcessBuilder help = new ProcessBuilder("../holdfast", "user", "--help");
+    ProcessBuilder help = new ProcessBuilder("../../holdfast", "user", "--help");
     help.environment().put("HOLDFAST_BUILD", "never");
     help.environment().put("HOLDFAST_OPTS", "-Xlog:class+load");
     assertEquals(0, help.redirectOutput(classes.toFile()).start().waitFor());
@@ -51,7 +51,7 @@ class QuickStartIT {
     Path log = folder.resolve(name + ".log");
     ProcessBuilder launcher =
         new ProcessBuilder(
-                "../holdfast",
+                "../../holdfast",
                 "server",
                 "--data-dir=" + folder.resolve(name),
                 "--listen-client-urls=http://127.0.0.1:" + clientPort,

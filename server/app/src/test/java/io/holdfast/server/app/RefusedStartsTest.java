@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.holdfast.server.app.diagnosis.Finding;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.log.Logs;
 import io.holdfast.server.audit.AuditLog;
 import io.holdfast.server.auth.Caller;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.holdfast.server.app.diagnosis.Finding.Weight;
 import io.holdfast.server.app.flag.Flags;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.grpc.ClientApi;
 import io.holdfast.server.grpc.listener.ClientListener;
 import io.holdfast.server.member.Member;

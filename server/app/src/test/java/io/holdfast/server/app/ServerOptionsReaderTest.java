@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.input.MemberUrl;
 import java.nio.file.Path;

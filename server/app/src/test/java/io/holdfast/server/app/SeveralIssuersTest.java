@@ -101,7 +101,7 @@ class SeveralIssuersTest {
 
   @Test
   void theManualsExampleHasBothSubjectsOfGitHub() throws Exception {
-    String page = Files.readString(Path.of("../docs/security/sso.md"));
+    String page = Files.readString(Path.of("../../docs/operate/sso.md"));
     int start = page.indexOf("oidc-issuers:");
     Path file =
         Files.writeString(

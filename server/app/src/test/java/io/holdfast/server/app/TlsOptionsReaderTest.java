@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.tls.CallerCertificates;
 import io.holdfast.server.tls.TlsOptions;
@@ -72,18 +73,6 @@ class TlsOptionsReaderTest {
             "--key-file has no effect: no URL of --listen-client-urls begins with https",
             "--peer-auto-tls has no effect: no URL of --listen-peer-urls begins with https"),
         options.warnings());
-  }
-
-  @Test
-  void boringSslIsAcceptedWithOneWarning() {
-    String tls =
-        "listen-client-urls=https://127.0.0.1:2379 advertise-client-urls=https://127.0.0.1:2379 auto-tls=true";
-    ServerOptions options = read(tls + " tls-provider=boringssl");
-    assertEquals(read(tls).clientTls(), options.clientTls());
-    assertEquals(
-        List.of("--tls-provider=boringssl has no effect: members always use the JDK's TLS"),
-        options.warnings());
-    assertEquals(List.of(), read(tls + " tls-provider=jdk").warnings());
   }
 
   @Test

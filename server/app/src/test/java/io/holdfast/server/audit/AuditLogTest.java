@@ -1,6 +1,7 @@
 package io.holdfast.server.audit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -85,6 +87,18 @@ class AuditLogTest {
           log.read(new AuditQuery(Optional.empty(), "", 0, Long.MAX_VALUE, false, 0, 30));
       assertEquals(2, page.records().size());
       assertTrue(page.more());
+    }
+  }
+
+  @Test
+  void aSearchByUserFindsTheirSignInsButNotWhatOthersDidToThem() throws Exception {
+    try (AuditLog log = AuditLog.open(directory.resolve("audit.log"), SMALL)) {
+      for (String call : List.of("Auth/Authenticate", "Auth/UserAdd")) {
+        Origin origin = new Origin("127.0.0.1:1", call, BEGIN_MILLIS);
+        log.note(new AuditRecord(origin, "", false, List.of(), List.of("ann"), 0, 0, ""));
+      }
+      assertEquals(1, count(log, Optional.empty(), "ann", 0));
+      assertEquals(0, count(log, Optional.empty(), "bob", 0));
     }
   }
 
@@ -220,6 +234,39 @@ class AuditLogTest {
       }
       writer.get();
     }
+  }
+
+  @Test
+  void aSearchByKeyParsesFewLinesButMissesNone() {
+    Random random = new Random(1);
+    for (int round = 0; round < 20_000; round++) {
+      KeyRange touched = randomKeys(random);
+      KeyRange wanted = randomKeys(random);
+      String line = AuditLine.of(refusal("ann", touched));
+      assertTrue(!touched.overlaps(wanted) || AuditLine.mayTouch(wanted).test(line), line);
+    }
+    String line = AuditLine.of(put(12));
+    assertFalse(AuditLine.mayTouch(KeyRange.prefix("key2")).test(line));
+    assertFalse(AuditLine.mayTouch(key("key13")).test(line));
+  }
+
+  private static KeyRange randomKeys(Random random) {
+    byte[] start = randomKey(random);
+    return switch (random.nextInt(6)) {
+      case 0 -> KeyRange.of(start, randomKey(random));
+      case 1 -> KeyRange.fromKey(start);
+      case 2 -> KeyRange.prefix(start);
+      default -> KeyRange.single(start);
+    };
+  }
+
+  private static byte[] randomKey(Random random) {
+    byte[] alphabet = {'a', 'b', '/', '"', '\\', '\n', 0x7f, (byte) 0xc3, (byte) 0xa4};
+    byte[] key = new byte[1 + random.nextInt(3)];
+    for (int at = 0; at < key.length; at++) {
+      key[at] = alphabet[random.nextInt(alphabet.length)];
+    }
+    return key;
   }
 
   @Test

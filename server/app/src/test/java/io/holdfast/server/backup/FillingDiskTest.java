@@ -3,6 +3,7 @@ package io.holdfast.server.backup;
 import static io.holdfast.server.member.TestCluster.await;
 import static io.holdfast.server.member.TestCluster.awaitTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.reflect.Reflection;
@@ -196,6 +197,23 @@ class FillingDiskTest {
       failsVerification = true;
       awaitMetric(member, "archive_rehearsal_failures_total", 4);
       assertEquals(1, stored().size());
+    }
+  }
+
+  @Test
+  void aBackupThatIsMovedAwayIsNoLongerListed() throws Exception {
+    try (Member member = start(scheduled())) {
+      assertTrue(backUp(member));
+      assertTrue(backUp(member));
+      ScheduledBackups scheduled = member.extensions().get(ScheduledBackups.class);
+      BackupsResource.BackupPlan before = await(scheduled.describe());
+      assertTrue(before.lastSizeBytes() > 0);
+
+      Files.move(backups().resolve(before.files().get(0).name()), directory.resolve("moved"));
+
+      BackupsResource.BackupPlan after = await(scheduled.describe());
+      assertEquals(List.of(before.files().get(1)), after.files());
+      assertNull(after.lastSizeBytes());
     }
   }
 

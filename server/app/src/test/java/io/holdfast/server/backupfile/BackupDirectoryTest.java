@@ -10,7 +10,7 @@ import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.disk.SimulatedDisk;
 import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -22,7 +22,7 @@ import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.StoredHistory;
 import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -21,10 +21,10 @@ import io.holdfast.server.audit.RecordedAudit;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.EncryptionCommand;
+import io.holdfast.server.configuration.change.Reports;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.grpc.LiveMember;
-import io.holdfast.server.rollout.Reports;
-import io.holdfast.server.schema.SchemaStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -231,9 +231,10 @@ class EncryptedApplicationTest {
     assertTrue(status.contains("--application mail"), status);
 
     succeed("add", "config/shop,prod/");
-    String err = succeed("remove", "--application=shop").err();
+    var removal = run("remove", "--application=shop");
 
-    assertTrue(err.contains("config/shop,prod/"), err);
+    assertEquals(ExitCodes.FAILED, removal.exit());
+    assertTrue(removal.err().contains("config/shop,prod/"), removal.err());
     assertEquals(
         List.of(KeyRange.prefix("config/mail/"), KeyRange.prefix("config/shop,prod/")),
         Administration.of(store).encryption().status().keys());

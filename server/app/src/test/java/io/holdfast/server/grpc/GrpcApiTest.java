@@ -425,6 +425,22 @@ class GrpcApiTest {
   }
 
   @Test
+  void aStreamWithALimitCountsAllKeysOfTheRange() {
+    for (int i = 0; i < 50; i++) {
+      kv.put(put("limited/" + i, "value"));
+    }
+    // The first two pieces end after 10 and 30 keys.
+    for (int limit : new int[] {1, 10, 11, 30, 49, 50, 51}) {
+      RangeRequest request = prefix("limited/").toBuilder().setLimit(limit).build();
+      RangeResponse.Builder streamed = RangeResponse.newBuilder();
+      kv.rangeStream(request)
+          .forEachRemaining(piece -> streamed.mergeFrom(piece.getRangeResponse()));
+      assertEquals(50, streamed.getCount(), "limit " + limit);
+      assertEquals(kv.range(request), streamed.build(), "limit " + limit);
+    }
+  }
+
+  @Test
   void aStreamSortedByATargetWithoutAnOrderIsSortedAsAWhole() {
     for (int i = 0; i < 30; i++) {
       kv.put(put("unordered/" + i, String.valueOf((char) ('z' - i % 20))));

@@ -19,7 +19,7 @@ import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.server.app.Main;
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

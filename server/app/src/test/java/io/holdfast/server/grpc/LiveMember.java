@@ -190,12 +190,14 @@ public final class LiveMember implements AutoCloseable {
   /** The same with further settings. */
   public static LiveMember startConfigured(
       Path directory, AuditTrail audit, UnaryOperator<MemberConfig.Builder> more) throws Exception {
+    return startConfigured(directory, config -> more.apply(config.option(AuditTrail.class, audit)));
+  }
+
+  /** Starts with other settings, and without an audit log. */
+  public static LiveMember startConfigured(Path directory, UnaryOperator<MemberConfig.Builder> more)
+      throws Exception {
     return new LiveMember(
-        directory,
-        REQUEST_BYTES_MAX,
-        CHEAP_PASSWORDS,
-        UnaryOperator.identity(),
-        config -> more.apply(config.option(AuditTrail.class, audit)));
+        directory, REQUEST_BYTES_MAX, CHEAP_PASSWORDS, UnaryOperator.identity(), more);
   }
 
   /** Starts one that knows its users in another way. */

@@ -112,7 +112,8 @@ class SameRightsTest {
           "/api/v1/restarts",
           // InstanceStatesTest covers the list of instances.
           "/api/v1/instances",
-          // ConsoleRoutesTest covers edits of properties.
+          // ConsoleRoutesTest covers renames, and edits of properties.
+          "/api/v1/renames",
           "/api/v1/property-update",
           // SameSecretsTest covers what it says of values.
           "/api/v1/masks",
@@ -147,6 +148,8 @@ class SameRightsTest {
           "/api/v1/uploads",
           "/api/v1/layer-update",
           "/api/v1/password",
+          "/api/v1/sign-out",
+          "/api/v1/leases",
           "/api/v1/members");
 
   /**
@@ -410,8 +413,8 @@ class SameRightsTest {
               token,
               method,
               switch (path) {
-                case "/api/v1/keys", "/api/v1/folders", "/api/v1/count", "/api/v1/export" ->
-                    path + "?prefix=" + key;
+                case "/api/v1/keys", "/api/v1/folders", "/api/v1/count" -> path + "?prefix=" + key;
+                case "/api/v1/export" -> path + "?reveal=true&prefix=" + key;
                 case "/api/v1/search" -> path + "?text=x&prefix=" + key;
                 case "/api/v1/watch", "/api/v1/changes" -> path + "?key=" + key;
                 default -> path;

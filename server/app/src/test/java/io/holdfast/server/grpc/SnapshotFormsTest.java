@@ -12,7 +12,11 @@ import io.grpc.stub.MetadataUtils;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.SnapshotRequest;
 import io.holdfast.api.etcdserverpb.SnapshotResponse;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
+import io.holdfast.driver.admin.Administration;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayOutputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,8 +49,9 @@ class SnapshotFormsTest {
       assertTrue(isEtcds(snapshot(member, "etcd")));
       assertTrue(isEtcds(snapshot(member, " ETCD ")));
       assertFalse(isEtcds(snapshot(member, "holdfast")));
-      // A released command line says nothing, and cannot read etcd's form.
-      assertFalse(isEtcds(snapshot(member, null)));
+      // Like jetcd, this client uses grpc-java and sends no entry.
+      assertTrue(isEtcds(snapshot(member, null)));
+      assertFalse(isEtcds(driversSnapshot(member)));
       assertTrue(isEtcds(jsonSnapshot(member.address())));
       Status refused =
           assertThrows(StatusRuntimeException.class, () -> snapshot(member, "bolt")).getStatus();
@@ -54,6 +59,15 @@ class SnapshotFormsTest {
       assertEquals(
           "holdfast-snapshot-form is \"bolt\": expected etcd or holdfast",
           refused.getDescription());
+    }
+  }
+
+  private static byte[] driversSnapshot(LiveMember member) throws Exception {
+    String address = "127.0.0.1:" + member.address().getPort();
+    try (Connection store = Drivers.connect("etcd://" + address + "?applicationName=shop")) {
+      ByteArrayOutputStream file = new ByteArrayOutputStream();
+      Administration.of(store).maintenance().snapshot(address, file);
+      return file.toByteArray();
     }
   }
 

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 final class Environments {
   private Environments() {}
 
-  /** A member that tells its peers the version of an earlier release. */
+  /** A member that has the version of an earlier release, for its peers and as a leader. */
   static MachineEnvironment atLevel(FeatureLevel level) {
     return new MachineEnvironment(PeerSecurity.plaintext()) {
       @Override

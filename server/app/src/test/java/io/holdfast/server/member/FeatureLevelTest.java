@@ -12,15 +12,18 @@ import io.holdfast.server.apply.MemberDirectory;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.AuthService;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a cluster may use follows from its log, not from who is reachable. */
@@ -65,7 +68,7 @@ class FeatureLevelTest {
       cluster.startMember(1);
       cluster.awaitLeader();
       includeARole(cluster.member(1).auth());
-      assertEquals(FeatureLevel.FLOOR, level(cluster.member(1)));
+      assertEquals(FeatureLevel.LATEST, level(cluster.member(1)));
       await(cluster.member(1).auth().userAdd(NOBODY, "ada", "ｓｅｃｒｅｔ", false));
     }
   }
@@ -85,6 +88,22 @@ class FeatureLevelTest {
       cluster.startMember(2);
       await(cluster.member(2).joined());
       assertEquals("meanwhile", cluster.get(2, "k"));
+    }
+  }
+
+  @Test
+  void rolesAreUpdatedOnlyOnceAllMembersAreUpgraded() throws Exception {
+    try (TestCluster cluster = TestCluster.prepare(directory, 31_535)) {
+      for (int i = 0; i < TestCluster.SIZE; i++) {
+        cluster.startMember(i, Environments.atLevel(FeatureLevel.FLOOR));
+      }
+      cluster.awaitJoined();
+      AuthService auth = cluster.member(0).auth();
+      await(auth.userAdd(NOBODY, "ada", "", true));
+      Executable update =
+          () -> await(auth.userUpdateRoles(NOBODY, "ada", List.of(), List.of("root")));
+      assertEquals(
+          EtcdError.UPGRADE_UNFINISHED, assertThrows(StoreException.class, update).error());
     }
   }
 

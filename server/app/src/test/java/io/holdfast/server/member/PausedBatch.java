@@ -2,7 +2,7 @@ package io.holdfast.server.member;
 
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.mvcc.CommittedRevision;
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -82,7 +82,8 @@ class ReleasedDataTest {
       refused(() -> put(ann, "config/billing/rate"));
       refused(() -> get(ann, "config/billing/other", 0));
       put(ann, "config/shop/greeting");
-      assertEquals(FeatureLevel.FLOOR, FeatureLevelTest.level(member));
+      TestCluster.awaitTrue(
+          "the latest level", () -> FeatureLevelTest.level(member) == FeatureLevel.LATEST);
       Caller rootUser = signedIn(member, "root", "geheim");
       KeyValueService root = member.keyValues().as(rootUser);
       assertEquals("new", get(root, "config/shop/greeting", 0));

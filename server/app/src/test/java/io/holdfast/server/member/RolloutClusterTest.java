@@ -14,19 +14,20 @@ import io.holdfast.server.alarm.AlarmType;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Deadline;
+import io.holdfast.server.configuration.change.Joining;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.machine.Stage;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Deadline;
-import io.holdfast.server.rollout.Joining;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Value;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.machine.Stage;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.nio.file.Path;
@@ -91,7 +92,9 @@ class RolloutClusterTest {
         () ->
             rollouts(member)
                 .get(NOBODY, NAME)
-                .handle((status, failure) -> failure == null && status.body().chosen().equals(ids))
+                .handle(
+                    (status, failure) ->
+                        failure == null && status.body().uptake().chosen().equals(ids))
                 .toCompletableFuture()
                 .join());
   }
@@ -112,7 +115,7 @@ class RolloutClusterTest {
       CompletionStage<?> unapproved =
           PausedBatch.after(
               member,
-              () -> rollouts(member).changeRule(root, "config/shop/", Optional.of("")),
+              () -> rollouts(member).setRule(root, new ApprovalRule("config/shop/", "")),
               () -> member.keyValues().as(root).put(put));
       StoreException refusal = assertThrows(StoreException.class, () -> await(unapproved));
       assertEquals(EtcdError.APPROVAL_REQUIRED, refusal.error());

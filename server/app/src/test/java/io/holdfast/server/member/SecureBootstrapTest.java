@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.model.Masking;
 import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.crypto.KeySource;
 import io.holdfast.server.encryption.EncryptionUseCases;
@@ -17,7 +18,6 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.config.MemberConfig;
-import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import java.io.IOException;

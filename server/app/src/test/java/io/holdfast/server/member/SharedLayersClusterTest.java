@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.schema.SchemaStore;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

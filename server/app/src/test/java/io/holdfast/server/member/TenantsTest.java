@@ -415,6 +415,22 @@ class TenantsTest {
   }
 
   @Test
+  void contentTypesAreCountedApartFromKeys() throws Exception {
+    set(new TenantQuotas(2, 0, 0, 0, 0), 0);
+    for (String key : List.of("shop/a", "shop/b")) {
+      put(key);
+      put(key + "\0content-type");
+    }
+    long bytes = 2 * (7 + 20);
+    expect(figures -> figures.keys() == 2 && figures.bytes() == bytes);
+    member.close();
+    start();
+    expect(figures -> figures.keys() == 2 && figures.bytes() == bytes);
+    refused(EtcdError.QUOTA_OF_KEYS, () -> put("shop/c"));
+    refused(EtcdError.QUOTA_OF_KEYS, () -> put("shop/c\0content-type"));
+  }
+
+  @Test
   void noKeyHasTwoTenants() throws Exception {
     set(TenantQuotas.NONE, 0);
     for (String prefix : List.of("shop/", "shop/a", "s")) {

@@ -18,6 +18,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.grpc.ClientApi;
 import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.WriteChain;
@@ -25,7 +26,6 @@ import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.node.RaftNode;
 import io.holdfast.server.raft.message.ForwardPropose;
-import io.holdfast.server.schema.SchemaStore;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import java.io.IOException;
@@ -66,10 +66,12 @@ class WriteChainTest {
   /** Importing all of the server's classes would take many times as long. */
   private static JavaClasses classesThatName(Pattern names) throws IOException {
     List<Path> found = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(Path.of("target/classes"))) {
-      for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
-        if (names.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).find()) {
-          found.add(file);
+    for (String module : List.of("member", "configuration", "app")) {
+      try (Stream<Path> files = Files.walk(Path.of("..", module, "target/classes"))) {
+        for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
+          if (names.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).find()) {
+            found.add(file);
+          }
         }
       }
     }
@@ -145,7 +147,7 @@ class WriteChainTest {
         Files.readString(Path.of("src/test/java/io/holdfast/server/member/FrozenKeys.java"));
 
     assertTrue(
-        Files.readString(Path.of("../CONTRIBUTING.md"))
+        Files.readString(Path.of("../../CONTRIBUTING.md"))
             .contains(source.substring(source.indexOf("public final class"))));
   }
 }

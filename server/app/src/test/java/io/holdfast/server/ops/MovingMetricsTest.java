@@ -77,7 +77,7 @@ class MovingMetricsTest {
   /** A test or row that shows a metric move, by its file and its name there. */
   private record Shown(String file, String name) {}
 
-  private static final String TESTS = "server/src/test/java/io/holdfast/server/";
+  private static final String TESTS = "server/app/src/test/java/io/holdfast/server/";
   private static final String ROWS = "integration-tests/everyday/";
   private static final Shown QUOTA =
       new Shown(ROWS + "figures.sh", "and puts are refused at 100 %");
@@ -130,16 +130,20 @@ class MovingMetricsTest {
           Map.entry(
               "holdfast_start_fallback",
               new Shown(
-                  TESTS + "rollout/StartsTest.java", "aFallbackIsShownUntilTheCurrentValuesStart")),
+                  TESTS + "configuration/change/StartsTest.java",
+                  "aFallbackIsShownUntilTheCurrentValuesStart")),
           Map.entry(
               "holdfast_drafts_awaiting_approval",
-              new Shown(TESTS + "rollout/ApproversTest.java", "draftsAreCountedWhileTheyWait")),
+              new Shown(
+                  TESTS + "configuration/change/ApproversTest.java",
+                  "draftsAreCountedWhileTheyWait")),
           Map.entry("holdfast_rollouts_running", ROLLOUT),
           Map.entry("holdfast_rollouts_paused", ROLLOUT),
           Map.entry(
               "holdfast_deadlines_overdue",
               new Shown(
-                  TESTS + "rollout/DeadlineTest.java", "aRefusedRestoreIsReportedAndRetried")),
+                  TESTS + "configuration/change/DeadlineTest.java",
+                  "aRefusedRestoreIsReportedAndRetried")),
           Map.entry("holdfast_rollout_last_rollback_timestamp_seconds", ROLLOUT),
           Map.entry(
               "holdfast_emergency_writes_total",
@@ -150,7 +154,7 @@ class MovingMetricsTest {
           Map.entry(
               "etcd_debugging_mvcc_pending_events_total",
               new Shown(
-                  "store/src/test/java/io/holdfast/server/watch/WatchHubTest.java",
+                  "server/store/src/test/java/io/holdfast/server/watch/WatchHubTest.java",
                   "eventsAreCountedOncePerWatcherAndWhileTheyWait")),
           Map.entry(
               "etcd_disk_defrag_inflight",
@@ -175,7 +179,7 @@ class MovingMetricsTest {
           Map.entry(
               "etcd_server_heartbeat_send_failures_total",
               new Shown(
-                  "raft/src/test/java/io/holdfast/server/node/ClusterNodeTest.java",
+                  "server/raft/src/test/java/io/holdfast/server/node/ClusterNodeTest.java",
                   "heartbeatsLateTotal")));
 
   /** What is decided before a process starts. */
@@ -247,7 +251,7 @@ class MovingMetricsTest {
   @Test
   void whatIsShownElsewhereIsThere() throws IOException {
     for (Shown shown : ELSEWHERE.values()) {
-      String text = Files.readString(Path.of("..").resolve(shown.file()));
+      String text = Files.readString(Path.of("../..").resolve(shown.file()));
       assertTrue(text.contains(shown.name()), shown::toString);
     }
   }

@@ -25,10 +25,10 @@ import io.holdfast.api.holdfastpb.StartsGrpc;
 import io.holdfast.api.holdfastpb.TenantsGrpc;
 import io.holdfast.api.v3electionpb.ElectionGrpc;
 import io.holdfast.api.v3lockpb.LockGrpc;
+import io.holdfast.server.GeneratedPage;
 import io.holdfast.server.grpc.LiveMember;
 import io.quarkus.test.junit.QuarkusTest;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,17 +47,27 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every call there is, by everybody there is, through every door: the answers are the table in
- * {@code docs/security/permissions.md}. A call that is new fails here until {@link SampleRequests}
- * knows what to ask it for.
+ * {@code docs/reference/rest.md}. A call that is new fails here until {@link SampleRequests} knows
+ * what to ask it for.
  */
 @QuarkusTest
 @Tag("unit")
 @Tag("quarkus")
 @Timeout(300)
 class EveryCallTest {
-  private static final Path PAGE = Path.of("..", "docs", "security/permissions.md");
-  private static final String BEGIN = "<!-- table: written by EveryCallTest, do not edit -->\n\n";
-  private static final String END = "\n<!-- table: end -->";
+  private static final String INTRODUCTION =
+      """
+      ## Permissions
+
+      With [authentication](../operate/access.md), gRPC, the JSON gateway and the REST API check the same permissions. The table is for keys
+      under `own/`. There, `reader` may read, `writer` may write, and `owner` may do both. `other` has permissions only elsewhere, and `revoked`
+      lost them after signing in. `operator` has every admin privilege but no keys. Root wrote the sample draft, and so cannot review it. Callers
+      that a row omits get `permission denied`, except that `nobody`, the anonymous caller, is asked to authenticate.
+
+      Some calls in root's row, such as `Rollouts/Join` and Config Server's, need only permissions on an application's keys, which these callers
+      lack. Every user may change their own password and sign out.
+
+      """;
 
   /** Root is last: it may turn users off. */
   private static final List<String> CALLERS =
@@ -142,8 +152,10 @@ class EveryCallTest {
         }
       }
     }
-    // A new password would revoke the callers' tokens; ConsoleRoutesTest covers that route.
-    assertEquals(Set.of("GET /api/v1/openapi.json", "POST /api/v1/password"), without);
+    // Two routes would revoke the callers' tokens; ConsoleRoutesTest covers them.
+    assertEquals(
+        Set.of("GET /api/v1/openapi.json", "POST /api/v1/password", "POST /api/v1/sign-out"),
+        without);
   }
 
   static Stream<MethodDescriptor<?, ?>> methods() {
@@ -152,17 +164,8 @@ class EveryCallTest {
 
   @Test
   void everybodyIsAnsweredAsThePageSays() throws Exception {
-    String table = table();
-    String page = Files.readString(PAGE);
-    int from = page.indexOf(BEGIN) + BEGIN.length();
-    if (Boolean.getBoolean("holdfast.docs.update")) {
-      page = page.substring(0, from) + table + page.substring(page.indexOf(END));
-      Files.writeString(PAGE, page);
-    }
-    assertEquals(
-        page.substring(from, page.indexOf(END)),
-        table,
-        "docs/security/permissions.md is out of step; run this test with -Dholdfast.docs.update=true");
+    new GeneratedPage("rest.md", "(?s)## Permissions\\n.*")
+        .check(INTRODUCTION + table(), Boolean.getBoolean("holdfast.docs.update"));
   }
 
   private static String table() throws Exception {
@@ -176,7 +179,7 @@ class EveryCallTest {
       }
     }
     for (Map.Entry<String, Doors.Question> question : requests.ofApiForPeople().entrySet()) {
-      row(table, question.getKey(), question.getValue());
+      row(table, question.getKey().replace("/api/v1", ""), question.getValue());
     }
     for (MethodDescriptor<?, ?> method : last) {
       append(table, method);

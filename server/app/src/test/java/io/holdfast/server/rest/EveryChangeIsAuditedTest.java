@@ -53,9 +53,9 @@ class EveryChangeIsAuditedTest {
       Pattern.compile(
           "KV/Range(Stream)?|Watch/Watch|Lease/Lease(KeepAlive|TimeToLive|Leases)"
               + "|Election/(Leader|Observe)|Cluster/MemberList|Maintenance/(Status|Snapshot)|Audit/Authors"
-              + "|Roles/Get|Tenants/List|Encryption/(Status|Ranges)|Schemas/(List|Check|CheckVersion|Properties|Plan|Layers|Instances)"
-              + "|Rollouts/(Get|List|Diff|Plan|Overlay|ListApprovalRules)"
-              + "|Previews/(Preview|PreviewInParts)|Alerts/List|History/(List|PlanRollback)"
+              + "|Roles/(Get|List)|Tenants/List|Encryption/(Status|Ranges)|Schemas/(List|Check|CheckVersion|Properties|Plan|Layers|Instances)"
+              + "|Rollouts/(Get|List|Diff|Plan|Overlay|LastingValues|ListApprovalRules)"
+              + "|Previews/(Preview|PreviewInParts|MaskedKeys)|Alerts/List|History/(List|PlanRollback)"
               + "|Activity/List|Applications/(Describe|List|Coordination)"
               + "|Auth/(AuthStatus|Authenticate|UserGet|UserList|RoleGet|RoleList)");
 

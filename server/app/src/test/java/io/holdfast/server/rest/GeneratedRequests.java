@@ -130,7 +130,8 @@ final class GeneratedRequests {
       case "lease" -> isFor("lock|election|join") ? "7" : "";
       case "ttl" -> "9000";
       case "durationmillis" -> isFor("temporary") ? "3600000" : "";
-      case "revision" -> isFor("history.*rollback|planrollback") ? anyOf("1", "5", "20") : "";
+      case "revision" ->
+          isFor("history.*rollback|planrollback|renames") ? anyOf("1", "5", "20") : "";
       case "limit" -> isFor("^(get|head) .*/changes") ? "" : "1000";
       case "message" -> isFor("reject") ? "no" : "";
       case "dialectsof" -> anyOf("", any(PREFIXES));
@@ -144,7 +145,7 @@ final class GeneratedRequests {
               : isFor("property-update") ? anyOf("", "config/application/") : any(PREFIXES);
       case "set", "copy" -> isFor("property-update") ? anyOf("", "", "size", "mail.token") : "";
       case "from" -> isFor("property-update") ? anyOf("", "prod", "dev") : "";
-      case "prefixes" -> isFor("join") ? any(PREFIXES) : "";
+      case "prefixes" -> isFor("join|lasting") ? any(PREFIXES) : "";
       case "keys" -> isFor("layer-update") ? anyOf("size", "pool.size", "application.yaml") : "";
       case "role", "user", "password" -> "editor";
       default -> "";
@@ -166,8 +167,8 @@ final class GeneratedRequests {
   }
 
   private boolean flag(String field) {
-    // With fewer flags, a generated start is more likely to be valid.
-    boolean rare = field.matches("ignore.*|.*_only|deleted|conditional") || isFor("/start");
+    // With fewer flags, a generated start or revert is more likely to be valid.
+    boolean rare = field.matches("ignore.*|.*_only|deleted|conditional") || isFor("/start|/revert");
     return random.nextInt(rare ? 8 : 2) == 0;
   }
 

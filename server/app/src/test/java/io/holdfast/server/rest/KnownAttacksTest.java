@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Requests that got past other stores, over gRPC, JSON and the API for people. Those that need a
- * whole process are in {@code KnownAttacksIT}; {@code docs/security/known-attacks.md} lists all.
+ * whole process are in {@code KnownAttacksIT}; {@code docs/internals/security.md} lists all.
  */
 @QuarkusTest
 @Tag("unit")

@@ -186,6 +186,8 @@ class NothingLeaksTest {
                 (JsonObject) method.getValue()));
       }
     }
+    // It would revoke the token of all later requests, and its response has no body.
+    operations.removeIf(one -> one.name.equals("POST /api/v1/sign-out"));
     router.getRoutes().stream()
         .map(Route::getPath)
         .filter(path -> path != null && !GatewayRoutes.all().containsKey(path))
@@ -299,7 +301,13 @@ class NothingLeaksTest {
 
   private static String comparable(String response) {
     String text = VARYING.matcher(decoded(response)).replaceAll("?");
-    // These lists are in the order of random IDs.
+    // These lists are in the order of random IDs, which also decides what a shortened list shows.
+    if (text.contains("would contain secrets")) {
+      return text.replaceAll("data/\\?/[\\w/]+", "data/?");
+    }
+    if (text.contains("{\"ids\":[")) {
+      return Stream.of(text.split("[,\\[\\]]", -1)).sorted().collect(Collectors.joining());
+    }
     return text.contains("data/?/") || text.contains("\"leases\"")
         ? Stream.of(text.split("[{}\\[\\]\n]", -1)).sorted().collect(Collectors.joining())
         : text;

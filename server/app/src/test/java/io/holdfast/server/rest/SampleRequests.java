@@ -235,6 +235,9 @@ final class SampleRequests {
     String roles = "{\"role\":\"none\",\"included\":\"none\"}";
     add("holdfastpb.Roles", roles, "Include", "Exclude");
     add("holdfastpb.Roles", "{\"role\":\"none\"}", "GrantPrivileges", "RevokePrivileges");
+    add("holdfastpb.Roles", "{}", "List");
+    add("holdfastpb.Roles", "{\"role\":\"none\"}", "Update");
+    add("holdfastpb.Roles", "{\"user\":\"none\"}", "UpdateUser");
     String tenant = "{\"tenant\":{\"name\":\"t\",\"prefix\":\"" + base64("t/") + "\"}}";
     add("holdfastpb.Tenants", tenant, "Set");
     add("holdfastpb.Tenants", "{\"name\":\"none\"}", "Delete");
@@ -328,13 +331,17 @@ final class SampleRequests {
     add(service, "{\"changes\":{\"changes\":" + changes + "}}", "Apply");
     add("holdfastpb.Previews", "{\"revisions\":[{\"changes\":" + changes + "}]}", "Preview");
     add("holdfastpb.Previews", "{}", "PreviewInParts");
+    add("holdfastpb.Previews", "{\"prefix\":\"own/\"}", "MaskedKeys");
     add(service + "/CreateDraft", "", () -> List.of(newDraft()));
     add(
         service + "/CreateTemporaryDraft",
         "",
         () -> List.of(temporaryDraft("temporary" + ++number)));
     add(service + "/CancelDeadline", "", () -> List.of(temporaryOfRoot()));
-    add(service + "/Approve", " of root's draft", () -> List.of(draftOfRoot()));
+    add(
+        service + "/Approve",
+        " of root's draft",
+        () -> List.of(new JsonObject(reviewedDraftOfRoot()).put("name", "draft").encode()));
     add(
         service + "/Reject",
         " of root's draft",
@@ -349,6 +356,7 @@ final class SampleRequests {
     add(service, "{\"layer\":\"own/\"}", "Restart");
     add(service, "{\"target\":\"own/\"}", "List");
     add(service, "{\"draft_id\":\"1\"}", "Overlay");
+    add(service, "{\"prefixes\":[\"own/\"]}", "LastingValues");
     add(service, "{\"prefix\":\"none/\"}", "SetApprovalRule", "DeleteApprovalRule");
     add(service, "{}", "ListApprovalRules");
     add("holdfastpb.Starts", "{\"application\":\"own\"}", "Report");
@@ -390,6 +398,13 @@ final class SampleRequests {
     doors.ask("/v3/holdfast/rollout/abort", "{\"target\":\"own/\"}", tokenOf("root"));
     doors.ask("/v3/holdfast/rollout/create", newDraft(), tokenOf("root"));
     return "{\"name\":\"draft\"}";
+  }
+
+  private String reviewedDraftOfRoot() throws Exception {
+    JsonObject found = doors.ask("/v3/holdfast/rollout/get", draftOfRoot(), tokenOf("root"));
+    return new JsonObject()
+        .put("draftId", found.getJsonObject("rollout").getString("draft_id"))
+        .encode();
   }
 
   /** The same for a rollout, which has completed if it has no stages. */
@@ -453,6 +468,8 @@ final class SampleRequests {
                   startedByRoot("1");
                 } else if (path.endsWith("/cancel-deadline")) {
                   temporaryOfRoot();
+                } else if (path.endsWith("/approve")) {
+                  return doors.byAddress(parts[0], path, reviewedDraftOfRoot(), token);
                 } else if (path.endsWith("/revert")) {
                   startedByRoot("");
                 } else {
@@ -494,6 +511,7 @@ final class SampleRequests {
             "GET /api/v1/application-history?application=none&prefix=own/config/",
             "GET /api/v1/application-history/rollback?application=none&prefix=own/config/&revision=1",
             "GET /api/v1/rights",
+            "GET /api/v1/renames?revision=1",
             "GET /api/v1/layers",
             "GET /api/v1/instances",
             "GET /api/v1/applications",
@@ -502,6 +520,7 @@ final class SampleRequests {
             "POST /api/v1/application-grants?role=app&application=app&as=viewer",
             "GET /api/v1/members",
             "GET /api/v1/backups",
+            "GET /api/v1/leases",
             "GET /api/v1/watch?key=own/key")) {
       String method = address.substring(0, address.indexOf(' '));
       String path = address.substring(address.indexOf(' ') + 1);

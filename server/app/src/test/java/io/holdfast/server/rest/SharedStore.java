@@ -3,7 +3,7 @@ package io.holdfast.server.rest;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Permission;
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -115,6 +115,7 @@ final class ProcessEnvironment implements MemberEnvironment {
   @Override
   public Peers peers(PeerTransportConfig config, SnapshotStore snapshots) {
     return new ProcessPeers(
+        config,
         process,
         network,
         snapshots,

@@ -16,6 +16,7 @@ import io.holdfast.server.transport.Integrity;
 import io.holdfast.server.transport.LeaseAuthority;
 import io.holdfast.server.transport.LocalMember;
 import io.holdfast.server.transport.MembershipAuthority;
+import io.holdfast.server.transport.PeerTransportConfig;
 import io.holdfast.server.transport.Peers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,6 +40,7 @@ final class ProcessPeers implements Peers {
   private static final long TRANSFER_NANOS_MAX = 30 * Timeline.SECOND;
   private static final int PART_BYTES = 4_096;
 
+  private final PeerTransportConfig config;
   private final Process process;
   private final Network network;
   private final SnapshotStore snapshots;
@@ -51,11 +53,13 @@ final class ProcessPeers implements Peers {
    * @param usesFeatures see {@link Weather}
    */
   ProcessPeers(
+      PeerTransportConfig config,
       Process process,
       Network network,
       SnapshotStore snapshots,
       Function<String, Machine> machineAt,
       boolean usesFeatures) {
+    this.config = config;
     this.usesFeatures = usesFeatures;
     this.process = process;
     this.network = network;
@@ -81,6 +85,9 @@ final class ProcessPeers implements Peers {
   /** All simulated members are of this release. */
   @Override
   public Optional<String> version(long memberId) {
+    if (memberId == config.memberId()) {
+      return Optional.of(config.version());
+    }
     Machine peer = network.machine(memberId);
     if (peer != null && peer.process().isPresent() && !network.isCut(peer, process.machine())) {
       heard.add(memberId);

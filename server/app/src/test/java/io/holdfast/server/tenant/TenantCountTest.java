@@ -68,7 +68,7 @@ class TenantCountTest {
           store.inspect(query, meter);
         };
     TenantCount count = TenantCount.of(KEYS, store::currentRevision, compactedOnce);
-    assertEquals(new TenantCount(store.currentRevision(), 2_501, 2_500 * 15 + 11), count);
+    assertEquals(new TenantCount(store.currentRevision(), 2_501, 0, 2_500 * 15 + 11), count);
     assertEquals(2, reads.get());
   }
 
@@ -102,14 +102,14 @@ class TenantCountTest {
   @Test
   void aNewCountMakesAnOlderOneVoid() {
     int older = usage.beginCount();
-    usage.changed(5, 1, 10);
+    usage.changed(5, new TenantGrowth(1, 0, 10));
     int newer = usage.beginCount();
-    usage.changed(7, 1, 10);
-    usage.counted(older, new TenantCount(6, 100, 1_000));
+    usage.changed(7, new TenantGrowth(1, 0, 10));
+    usage.counted(older, new TenantCount(6, 100, 0, 1_000));
     assertEquals(0, usage.keys(), "not counted yet");
-    usage.changed(8, 1, 10);
-    usage.counted(newer, new TenantCount(7, 2, 20));
-    usage.changed(9, -1, -10);
+    usage.changed(8, new TenantGrowth(1, 0, 10));
+    usage.counted(newer, new TenantCount(7, 2, 0, 20));
+    usage.changed(9, new TenantGrowth(-1, 0, -10));
     assertEquals(2, usage.keys());
     assertEquals(20, usage.bytes());
   }
@@ -120,9 +120,9 @@ class TenantCountTest {
     int newer = usage.beginCount();
     assertFalse(usage.giveUp(older));
     assertTrue(usage.giveUp(newer));
-    usage.changed(5, 1, 10);
+    usage.changed(5, new TenantGrowth(1, 0, 10));
     assertEquals(0, usage.keys());
-    usage.counted(usage.beginCount(), new TenantCount(6, 3, 30));
+    usage.counted(usage.beginCount(), new TenantCount(6, 3, 0, 30));
     assertEquals(3, usage.keys());
   }
 }

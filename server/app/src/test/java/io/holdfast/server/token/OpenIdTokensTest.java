@@ -264,7 +264,7 @@ class OpenIdTokensTest {
     assertTrue(verify(issuer.token("ann")).isPresent());
 
     issuer.requiredToken = Optional.of("second");
-    Files.writeString(file, "second");
+    Files.writeString(file, "second\r\n", StandardCharsets.UTF_16);
     issuer.changeKey();
     nanos.addAndGet(TimeUnit.SECONDS.toNanos(11));
     String token = issuer.token("ann");
@@ -282,7 +282,8 @@ class OpenIdTokensTest {
     String message =
         assertThrows(StartupException.class, () -> OpenIdTokens.open(options, nanos::get))
             .getMessage();
-    assertTrue(message.startsWith("--oidc-token-file=" + file + ": expected one"), message);
+    String cause = content.contains("\0") ? ": a zero byte" : ": it must contain only a token";
+    assertTrue(message.startsWith("--oidc-token-file=" + file + cause), message);
     assertFalse(message.contains("hidden"), message);
   }
 

@@ -2,6 +2,7 @@ package io.holdfast.server.token;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
@@ -71,7 +72,21 @@ class SignedTokensTest {
     String[] parts = tokens.sign("alice", 12, NOW).split("\\.", -1);
     assertEquals(Map.of("typ", "JWT", "alg", "RS256"), json(parts[0]));
     assertEquals(
-        Map.of("username", "alice", "revision", 12L, "exp", 1_800_000_300L), json(parts[1]));
+        Map.of(
+            "username",
+            "alice",
+            "revision",
+            12L,
+            "exp",
+            1_800_000_300L,
+            "jti",
+            json(parts[1]).get("jti")),
+        json(parts[1]));
+  }
+
+  @Test
+  void twoSignInsAtOneTimeGetDifferentTokens() {
+    assertNotEquals(tokens.sign("alice", 12, NOW), tokens.sign("alice", 12, NOW));
   }
 
   @Test

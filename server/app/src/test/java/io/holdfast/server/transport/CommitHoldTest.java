@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
 import io.holdfast.server.raft.message.AppendEntries;
 import io.holdfast.server.raft.message.CommitNotice;
 import io.holdfast.server.raft.message.Heartbeat;

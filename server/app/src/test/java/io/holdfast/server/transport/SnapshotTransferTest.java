@@ -15,7 +15,7 @@ import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
 import io.holdfast.server.node.port.SnapshotStore;
 import io.holdfast.server.node.port.TransportListener;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.message.ForwardPropose;
 import io.holdfast.server.raft.message.Heartbeat;

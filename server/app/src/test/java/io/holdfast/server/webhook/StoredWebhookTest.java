@@ -25,16 +25,10 @@ class StoredWebhookTest {
       """;
 
   @Test
-  void aWebhookOfAnEarlierReleaseOpensAndKeepsItsFormat() {
+  void aWebhookOfFormatOneOpensAndIsWrittenInFormatTwo() {
     Webhook hook = Webhook.decode(EARLIER).orElseThrow();
     assertEquals(List.of(), hook.profiles());
     assertEquals(Webhook.TextFormat.SLACK, hook.effectiveTextFormat());
-    assertEquals(EARLIER, hook.encode());
-  }
-
-  @Test
-  void anEarlierReleaseDoesNotReadWhatItWouldNotHonor() {
-    Webhook hook = Webhook.decode(EARLIER.replace("approval", "approved")).orElseThrow();
     assertTrue(hook.encode().contains("format=2"));
     assertEquals(hook, Webhook.decode(hook.encode()).orElseThrow());
   }

@@ -1,8 +1,29 @@
-package io.holdfast.server.cli.admin;
+package io.holdfast.server.cli;
 
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.admin.AlarmCommand;
+import io.holdfast.server.cli.admin.AlertCommand;
+import io.holdfast.server.cli.admin.ApprovalCommand;
+import io.holdfast.server.cli.admin.AuthCommand;
+import io.holdfast.server.cli.admin.CompactionCommand;
+import io.holdfast.server.cli.admin.DefragCommand;
+import io.holdfast.server.cli.admin.DowngradeCommand;
+import io.holdfast.server.cli.admin.DraftCommand;
+import io.holdfast.server.cli.admin.EncryptionCommand;
+import io.holdfast.server.cli.admin.EndpointCommand;
+import io.holdfast.server.cli.admin.LeaseCommand;
+import io.holdfast.server.cli.admin.MemberCommand;
+import io.holdfast.server.cli.admin.MoveLeaderCommand;
+import io.holdfast.server.cli.admin.RoleCommand;
+import io.holdfast.server.cli.admin.RolloutCommand;
+import io.holdfast.server.cli.admin.SchemaCommand;
+import io.holdfast.server.cli.admin.StoreOptions;
+import io.holdfast.server.cli.admin.TenantCommand;
+import io.holdfast.server.cli.admin.UserCommand;
+import io.holdfast.server.cli.admin.WebhookCommand;
 import io.holdfast.server.cli.application.ActivityCommand;
 import io.holdfast.server.cli.application.ApplicationCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,11 +67,19 @@ public final class AdministrationCommands {
   }
 
   /**
-   * Returns {@code member list} or {@code endpoint status} if the words name one of them. Scripts
-   * call these often, so they are parsed without picocli.
+   * Returns {@code config show}, {@code member list} or {@code endpoint status} if the words name
+   * one of them. Scripts call these often, so they are parsed without picocli.
    */
   public static Optional<Callable<Integer>> plain(
-      List<String> words, ConnectionOptions connection, String form) {
+      List<String> words, ConnectionOptions connection, String form, Optional<String> profiles) {
+    if (words.size() == 3 && words.subList(0, 2).equals(List.of("config", "show"))) {
+      return Optional.of(
+          ConfigCommand.plainShow(
+              StoreOptions.plain(connection, form), words.get(2), profiles.orElse("")));
+    }
+    if (profiles.isPresent()) {
+      return Optional.empty();
+    }
     if (words.equals(List.of("member", "list"))) {
       return Optional.of(() -> new MemberCommand().list(StoreOptions.plain(connection, form)));
     }

@@ -5,6 +5,7 @@ import io.holdfast.driver.Compare;
 import io.holdfast.driver.Compare.Relation;
 import io.holdfast.driver.Compare.Target;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.server.cli.text.ShellWords;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

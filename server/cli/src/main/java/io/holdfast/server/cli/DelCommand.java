@@ -3,13 +3,21 @@ package io.holdfast.server.cli;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.DeleteResult;
+import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.OperationResult;
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.FormOption;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.access.OverrideOption;
+import io.holdfast.server.cli.content.WriteAdvice;
+import io.holdfast.server.cli.text.Notes;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code holdfast del}: deletes one key, a range or a prefix. */
 @Command(
@@ -17,6 +25,7 @@ import picocli.CommandLine.Option;
     description = "Delete keys and print the number deleted.",
     footer = {"", "Examples:", "  holdfast del greeting", "  holdfast del --prefix config/old/"})
 public final class DelCommand implements Callable<Integer>, Step {
+  @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
   @Mixin private OverrideOption override = new OverrideOption();
   @Mixin private RangeOptions keys;
@@ -53,8 +62,17 @@ public final class DelCommand implements Callable<Integer>, Step {
     return previous ? request.withPrevious() : request;
   }
 
+  @Override
+  public Optional<KeyRange> written() {
+    return Optional.of(keys.range());
+  }
+
   private int delete(Connection store, DeleteRequest request) {
-    DeleteResult result = store.delete(request);
+    WriteAdvice advice = new WriteAdvice(store, note -> Notes.print(spec, note));
+    DeleteResult result = advice.write(() -> store.delete(request));
+    if (result.deleted() > 0) {
+      advice.after(written().stream().toList(), result.revision());
+    }
     try (Output output = form.output()) {
       if (form.isJson()) {
         output.line(Json.of(result));

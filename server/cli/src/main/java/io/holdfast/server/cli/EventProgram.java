@@ -4,7 +4,6 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -32,11 +31,10 @@ record EventProgram(List<String> words) {
     try {
       int code = builder.start().onExit().join().exitValue();
       if (code != 0) {
-        throw new CommandFailure(
-            ExitCodes.FAILED, words.get(0) + " exited with code " + code, remedy);
+        throw CommandFailure.failed(words.get(0) + " exited with code " + code, remedy);
       }
     } catch (IOException unusable) {
-      throw new CommandFailure(ExitCodes.FAILED, unusable.getMessage(), remedy);
+      throw CommandFailure.failed(unusable.getMessage(), remedy);
     }
   }
 

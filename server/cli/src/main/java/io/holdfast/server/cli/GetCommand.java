@@ -10,6 +10,9 @@ import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.FormOption;
+import io.holdfast.server.cli.access.Output;
+import io.holdfast.server.cli.text.Table;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -197,7 +200,7 @@ public final class GetCommand implements Callable<Integer>, Step {
 
   private int single(RangeResult result, Output output) {
     if (result.keyValues().isEmpty()) {
-      throw new CommandFailure(ExitCodes.FAILED, "no such key: " + keys.key(), "");
+      throw CommandFailure.failed("no such key: " + keys.key(), "");
     }
     show(result.keyValues().stream(), output);
     return 0;

@@ -1,5 +1,6 @@
 package io.holdfast.server.cli;
 
+import io.holdfast.server.cli.access.FormOption;
 import java.util.Locale;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;

@@ -2,6 +2,7 @@ package io.holdfast.server.cli;
 
 import io.holdfast.server.cli.PlainArguments.Option;
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.FormOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,24 +15,20 @@ import java.util.concurrent.Callable;
  */
 public final class PlainCommand {
   private static final String PREFIX = "--prefix";
+  private static final String PROFILE = "--profile";
   private static final String VALUES_ONLY = "--print-value-only";
   private static final String WRITE_OUT = "--write-out";
   private static final Set<String> FORMS = Set.of("simple", "json", "table");
 
   private PlainCommand() {}
 
-  /** The command that the arguments ask for; empty if picocli has to parse them. */
-  public static Optional<Callable<Integer>> of(String... arguments) {
-    return of((words, connection, form) -> Optional.empty(), arguments);
-  }
-
   /**
    * Creates commands that are defined in other packages, such as {@code member list}, so that they
-   * too can run without picocli. They take only connection options and an output format.
+   * too can run without picocli. They take only connection options, an output format and profiles.
    */
   public interface Others {
     Optional<Callable<Integer>> named(
-        List<String> words, ConnectionOptions connection, String form);
+        List<String> words, ConnectionOptions connection, String form, Optional<String> profiles);
   }
 
   /**
@@ -50,6 +47,7 @@ public final class PlainCommand {
   private static Optional<Option> option(String spelling) {
     return switch (spelling) {
       case PREFIX, VALUES_ONLY -> Optional.of(new Option(spelling, true));
+      case PROFILE -> Optional.of(new Option(PROFILE, false));
       case WRITE_OUT, "-w" -> Optional.of(new Option(WRITE_OUT, false));
       default ->
           ConnectionOptions.NAMES.contains(spelling)
@@ -72,6 +70,11 @@ public final class PlainCommand {
     String form = values.getOrDefault(WRITE_OUT, "simple");
     boolean valuesOnly = values.containsKey(VALUES_ONLY);
     boolean prefix = values.containsKey(PREFIX);
+    if (values.containsKey(PROFILE)) {
+      return prefix || valuesOnly
+          ? Optional.empty()
+          : others.named(words, connection, form, Optional.of(values.get(PROFILE)));
+    }
     if (words.size() == 2 && words.get(0).equals("get")) {
       RangeOptions keys = RangeOptions.of(words.get(1), prefix);
       return Optional.of(new GetCommand(connection, FormOption.of(form), keys, valuesOnly));
@@ -87,6 +90,6 @@ public final class PlainCommand {
       return Optional.of(
           new PutCommand(connection, FormOption.of(form), words.get(1), words.get(2)));
     }
-    return others.named(words, connection, form);
+    return others.named(words, connection, form, Optional.empty());
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.server.cli;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.OperationResult;
 import io.holdfast.driver.PutRequest;
@@ -14,14 +15,17 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.FormOption;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.access.OverrideOption;
-import io.holdfast.server.cli.access.Terminal;
 import io.holdfast.server.cli.content.ExpandedSecrets;
 import io.holdfast.server.cli.content.Folder;
-import io.holdfast.server.cli.content.Notes;
 import io.holdfast.server.cli.content.StoredExpressions;
-import io.holdfast.server.cli.plan.RestartAdvice;
+import io.holdfast.server.cli.content.ValueInput;
+import io.holdfast.server.cli.content.WriteAdvice;
+import io.holdfast.server.cli.text.Notes;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +48,6 @@ import picocli.CommandLine.Spec;
       "  holdfast put --literal config/shop/db/password 'pa$$$$word'"
     })
 public final class PutCommand implements Callable<Integer>, Step {
-  private static final int VALUE_BYTES_MAX = 64 << 20;
   private static final int HEXADECIMAL = 16;
 
   @Spec private CommandSpec spec;
@@ -59,7 +62,8 @@ public final class PutCommand implements Callable<Integer>, Step {
       index = "1",
       arity = "0..1",
       paramLabel = "VALUE",
-      description = "The value. If omitted, it is read from standard input.")
+      description =
+          "The value. If omitted, it is read from standard input, which must not be empty.")
   private String value;
 
   @Option(
@@ -108,6 +112,19 @@ public final class PutCommand implements Callable<Integer>, Step {
   }
 
   @Override
+  public void check(Connection store) {
+    if (value != null) {
+      check(store, Bytes.utf8(value));
+    }
+  }
+
+  private void check(Connection store, Bytes content) {
+    if (!literal) {
+      ExpandedSecrets.refuseEscapes(store, key, content, "put --literal", this::note);
+    }
+  }
+
+  @Override
   public void warn(Connection store) {
     if (value != null) {
       warn(store, Bytes.utf8(value));
@@ -127,13 +144,13 @@ public final class PutCommand implements Callable<Integer>, Step {
     }
   }
 
-  /** A plain command line has no {@code spec}. */
   private void note(String text) {
-    if (spec == null) {
-      System.err.println("holdfast: " + TerminalText.line(text));
-    } else {
-      Notes.print(spec, text);
-    }
+    Notes.print(spec, text);
+  }
+
+  @Override
+  public Optional<KeyRange> written() {
+    return Optional.of(KeyRange.single(key));
   }
 
   private PutRequest request(Bytes content, long leaseId) {
@@ -181,9 +198,13 @@ public final class PutCommand implements Callable<Integer>, Step {
   }
 
   private int put(Connection store, PutRequest request) {
-    PutResult result = literal ? putIn(store.txn(withLiteralType(request))) : store.put(request);
+    check(store, request.value());
+    WriteAdvice advice = new WriteAdvice(store, this::note);
+    PutResult result =
+        advice.write(
+            () -> literal ? putIn(store.txn(withLiteralType(request))) : store.put(request));
     warn(store, request.value());
-    RestartAdvice.afterPut(store, key, result.revision()).ifPresent(this::note);
+    advice.after(written().stream().toList(), result.revision());
     try (Output output = form.output()) {
       if (form.isJson()) {
         output.line(Json.of(result));
@@ -201,18 +222,7 @@ public final class PutCommand implements Callable<Integer>, Step {
   }
 
   private Bytes valueToWrite() throws IOException {
-    if (value != null) {
-      return Bytes.utf8(value);
-    }
-    if (Terminal.isThere()) {
-      spec.commandLine().getErr().println("Enter the value, then press Ctrl-D on an empty line.");
-    }
-    byte[] input = System.in.readNBytes(VALUE_BYTES_MAX + 1);
-    if (input.length > VALUE_BYTES_MAX) {
-      throw new ParameterException(
-          spec.commandLine(), "the value on standard input exceeds 64 MiB");
-    }
-    return Bytes.of(input);
+    return value == null ? ValueInput.read(spec) : Bytes.utf8(value);
   }
 
   private long leaseId() {

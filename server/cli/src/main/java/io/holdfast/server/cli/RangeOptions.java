@@ -2,16 +2,12 @@ package io.holdfast.server.cli;
 
 import io.holdfast.driver.KeyRange;
 import io.holdfast.server.cli.access.Action;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
+import io.holdfast.server.cli.access.RangeExtent;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Which keys a command is about: one, a range, a prefix, or all from one on. */
 final class RangeOptions {
-  @Spec(Spec.Target.MIXEE)
-  private CommandSpec spec;
 
   @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the start of the range.")
   private String key;
@@ -23,41 +19,22 @@ final class RangeOptions {
       description = "The end of the range (exclusive).")
   private String rangeEnd;
 
-  @Option(
-      names = "--prefix",
-      description = "Select all keys with the prefix KEY; \"\" selects every key.")
-  private boolean prefix;
-
-  @Option(names = "--from-key", description = "Select all keys greater than or equal to KEY.")
-  private boolean fromKey;
+  @Mixin private RangeExtent extent = new RangeExtent();
 
   static RangeOptions of(String key, boolean prefix) {
     RangeOptions options = new RangeOptions();
     options.key = key;
-    options.prefix = prefix;
+    options.extent.prefix = prefix;
     return options;
   }
 
   KeyRange range() {
-    int ways = (rangeEnd == null ? 0 : 1) + (prefix ? 1 : 0) + (fromKey ? 1 : 0);
-    if (ways > 1) {
-      throw unusable("specify only one of RANGE_END, --prefix and --from-key");
-    }
-    if (key.isEmpty() && ways == 0) {
-      throw unusable("KEY cannot be empty; add --prefix to select every key");
-    }
-    if (prefix) {
-      return key.isEmpty() ? KeyRange.all() : KeyRange.prefix(key);
-    }
-    if (fromKey) {
-      return key.isEmpty() ? KeyRange.all() : KeyRange.from(key);
-    }
-    return rangeEnd == null ? KeyRange.single(key) : KeyRange.of(key, rangeEnd);
+    return extent.range(key, rangeEnd);
   }
 
   /** Whether one key is asked for by its name. */
   boolean isSingle() {
-    return rangeEnd == null && !prefix && !fromKey;
+    return rangeEnd == null && !extent.prefix && !extent.fromKey;
   }
 
   /**
@@ -73,19 +50,13 @@ final class RangeOptions {
       return new Action(
           verb, "keys from " + key + " to " + rangeEnd, right + " " + key + " " + rangeEnd);
     }
-    if (fromKey) {
+    if (extent.fromKey) {
       return new Action(verb, "keys from " + key + " onward", "--from-key " + right + " " + key);
     }
-    return key.isEmpty()
-        ? new Action(verb, "every key", "--prefix " + right + " ''")
-        : new Action(verb, "keys with prefix " + key, "--prefix " + right + " " + key);
+    return Action.onPrefix(verb, right, key);
   }
 
   String key() {
     return key;
-  }
-
-  private ParameterException unusable(String why) {
-    return new ParameterException(spec.commandLine(), why);
   }
 }

@@ -8,18 +8,23 @@ import io.holdfast.driver.TxnResult;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.FormOption;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.access.Terminal;
+import io.holdfast.server.cli.content.WriteAdvice;
+import io.holdfast.server.cli.text.Notes;
+import io.holdfast.server.cli.text.ShellWords;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,11 +79,18 @@ public final class TxnCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     // Resolve the credentials first, because standard input may begin with the password.
     Access access = connection.access();
-    BufferedReader input =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    List<Compare> conditions = group(input, "compares:", Condition::of);
-    List<Step> success = group(input, "success requests (get, put, del):", this::step);
-    List<Step> failure = group(input, "failure requests (get, put, del):", this::step);
+    List<Compare> conditions;
+    List<Step> success;
+    List<Step> failure;
+    try {
+      BufferedReader input = new BufferedReader(new UnicodeReader(System.in));
+      conditions = group(input, "compares:", Condition::of);
+      success = group(input, "success requests (get, put, del):", this::step);
+      failure = group(input, "failure requests (get, put, del):", this::step);
+    } catch (CharacterCodingException otherEncoding) {
+      throw new ParameterException(
+          spec.commandLine(), "standard input is not valid UTF-8; save it as UTF-8");
+    }
     TxnRequest request = new TxnRequest(conditions, operations(success), operations(failure));
     return access.use(
         new Action("run", "this transaction", "readwrite KEY"),
@@ -134,9 +146,13 @@ public final class TxnCommand implements Callable<Integer> {
   }
 
   private int run(Connection store, TxnRequest request, List<Step> success, List<Step> failure) {
-    TxnResult result = store.txn(request);
+    success.forEach(step -> step.check(store));
+    failure.forEach(step -> step.check(store));
+    WriteAdvice advice = new WriteAdvice(store, note -> Notes.print(spec, note));
+    TxnResult result = advice.write(() -> store.txn(request));
     List<Step> steps = result.succeeded() ? success : failure;
     steps.forEach(step -> step.warn(store));
+    advice.after(steps.stream().flatMap(one -> one.written().stream()).toList(), result.revision());
     try (Output output = form.output()) {
       if (form.isJson()) {
         output.line(Json.of(result));

@@ -11,8 +11,11 @@ import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.FormOption;
+import io.holdfast.server.cli.access.Output;
+import io.holdfast.server.cli.coordination.BlockingWait;
+import io.holdfast.server.cli.text.Notes;
 import java.io.File;
-import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +24,6 @@ import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Mixin;
@@ -129,18 +131,12 @@ public final class WatchCommand implements Callable<Integer> {
     // stands.
     store.range(RangeRequest.of(request.range()).countOnly().consistency(Consistency.SERIALIZABLE));
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    PrintWriter err = spec.commandLine().getErr();
     try (Output output = form.output();
         Watch watch =
             store.watch(
-                request, new Printer(output, form.isJson(), progress, program, err, ended))) {
-      ended.join();
+                request, new Printer(output, form.isJson(), progress, program, spec, ended))) {
+      BlockingWait.value(ended);
       return watch.isClosed() ? 0 : 1;
-    } catch (CompletionException failed) {
-      if (failed.getCause() instanceof RuntimeException known) {
-        throw known;
-      }
-      throw failed;
     }
   }
 
@@ -149,7 +145,7 @@ public final class WatchCommand implements Callable<Integer> {
       boolean json,
       boolean progress,
       Optional<EventProgram> program,
-      PrintWriter err,
+      CommandSpec spec,
       CompletableFuture<Void> ended)
       implements WatchListener {
     @Override
@@ -159,11 +155,11 @@ public final class WatchCommand implements Callable<Integer> {
 
     @Override
     public void onResync(WatchResync resync) {
-      err.println(
-          "holdfast: history up to revision "
+      Notes.print(
+          spec,
+          " history up to revision "
               + resync.revision()
               + " is compacted; showing only the differences from the current state");
-      err.flush();
       print(resync.revision(), resync.differences());
     }
 
@@ -177,8 +173,7 @@ public final class WatchCommand implements Callable<Integer> {
 
     @Override
     public void onDisconnected(HoldfastException cause) {
-      err.println("holdfast: watch interrupted, reconnecting: " + cause.getMessage());
-      err.flush();
+      Notes.print(spec, " watch interrupted, reconnecting: " + cause.getMessage());
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.holdfast.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.FormOption;
 import io.holdfast.server.cli.access.OverrideOption;
+import io.holdfast.server.cli.access.RangeExtent;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Map;
@@ -36,7 +39,8 @@ class PlainCommandTest {
         "put --endpoints h:1 a b=c"
       })
   void whatIsPlainIsReadAsTheLibraryReadsIt(String line) throws IllegalAccessException {
-    Callable<Integer> plain = PlainCommand.of(line.split(" ")).orElseThrow();
+    Callable<Integer> plain =
+        PlainCommand.of(AdministrationCommands::plain, line.split(" ")).orElseThrow();
     assertEquals(fields(asTheLibraryReadsIt(line)), fields(plain));
   }
 
@@ -62,11 +66,28 @@ class PlainCommandTest {
         "del a --print-value-only",
         "del a --prev-kv",
         "--endpoints h:1 version",
+        "get a --profile prod",
+        "member list --profile prod",
+        "config show",
+        "config show shop other",
+        "config show shop --prefix other/",
+        "config show shop --prefix=other/",
+        "config show shop --profile prod --prefix",
+        "config show shop --profile=",
+        "config show shop --reveal",
+        "config get shop name --profile prod",
         "watch a",
         "gte a"
       })
   void theLibraryReadsTheRest(String line) {
-    assertEquals(Optional.empty(), PlainCommand.of(line.split(" ")));
+    assertEquals(Optional.empty(), PlainCommand.of(AdministrationCommands::plain, line.split(" ")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"config show shop", "config show --profile=eu,prod shop -w json --endpoints h:1"})
+  void configShowNeedsNoLibrary(String line) {
+    assertTrue(PlainCommand.of(AdministrationCommands::plain, line.split(" ")).isPresent());
   }
 
   private static Object asTheLibraryReadsIt(String line) {
@@ -88,6 +109,7 @@ class PlainCommandTest {
       field.setAccessible(true);
       Object value = field.get(options);
       if (value instanceof RangeOptions
+          || value instanceof RangeExtent
           || value instanceof FormOption
           || value instanceof SelectionOptions
           || value instanceof OverrideOption

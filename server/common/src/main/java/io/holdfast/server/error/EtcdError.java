@@ -138,6 +138,17 @@ public enum EtcdError {
       "holdfast: the password is shorter than the member's --password-min-length"),
   ROLE_IS_NOT_INCLUDED(
       StatusCode.FAILED_PRECONDITION, "holdfast: that role is not included in the other"),
+  /** The detail lists what names the role. */
+  ROLE_IS_IN_USE(StatusCode.FAILED_PRECONDITION, "holdfast: the role is in use"),
+  ACCESS_CONFLICT(
+      StatusCode.FAILED_PRECONDITION,
+      "holdfast: the user or role has changed since it was read, so nothing was saved: read it again"),
+  PADDED_NAME(
+      StatusCode.INVALID_ARGUMENT,
+      "holdfast: a name cannot begin or end with a space or an invisible character: remove it"),
+  UPGRADE_UNFINISHED(
+      StatusCode.FAILED_PRECONDITION,
+      "holdfast: a member still runs an earlier release: finish the upgrade, and retry"),
   ROLE_OF_MEMBERS(
       StatusCode.FAILED_PRECONDITION,
       "holdfast: the role etcd-cluster is reserved for members, which get it through"

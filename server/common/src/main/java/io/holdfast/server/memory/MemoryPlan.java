@@ -1,7 +1,7 @@
 package io.holdfast.server.memory;
 
 /**
- * The shares of the heap. docs/operations/memory.md lists those that limit clients.
+ * The shares of the heap. docs/reference/limits.md lists those that limit clients.
  *
  * @param heapBytes the most that the heap may hold
  */
@@ -81,6 +81,11 @@ public record MemoryPlan(long heapBytes) {
   /** The cache of parsed schemas. */
   public long schemaCacheBytes() {
     return heapBytes / 16;
+  }
+
+  /** The cache of responses with an application's properties. */
+  public long responseCacheBytes() {
+    return Math.min(32 * MIB, heapBytes / 32);
   }
 
   /** The cache of the store file's pages. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A key that says what the value of another one is: the other's name, a NUL, and {@code
  * content-type}. It belongs to that key: whoever may read or write the one may do so with the other
- * (docs/adr/0028).
+ * (docs/adr/0056).
  */
 public final class CompanionKey {
   private static final byte[] SUFFIX = "\0content-type".getBytes(StandardCharsets.UTF_8);

@@ -4,7 +4,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A read-only member is a learner whose id begins with {@code 7ead0000}. Every release stores and
- * passes on ids, so none can lose the mark; see ADR 47.
+ * passes on ids, so none can lose the mark; see ADR 8.
  */
 public final class ReadOnlyIds {
   private static final long MARK = 0x7ead0000L;

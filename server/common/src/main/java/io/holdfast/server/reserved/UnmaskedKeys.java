@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** The empty keys which say that encryption alone does not mask values (docs/adr/0092). */
+/** The empty keys which say that encryption alone does not mask values (docs/adr/0043). */
 public final class UnmaskedKeys {
   public static final String PREFIX = RecordKeys.FOLDER + "unmasked/";
 

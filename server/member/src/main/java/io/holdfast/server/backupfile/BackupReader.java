@@ -4,7 +4,7 @@ import io.holdfast.server.apply.StateSnapshot;
 import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.DiskFile;
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.snapshot.FileInput;
 import io.holdfast.server.snapshot.Sha256;
 import io.holdfast.server.snapshot.SnapshotDamagedException;

@@ -6,7 +6,7 @@ import io.holdfast.server.backupfile.etcd.EtcdStore;
 import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.DiskFile;
 import io.holdfast.server.disk.EtcdFiles;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.snapshot.Sha256;
 import io.holdfast.server.snapshot.SnapshotDamagedException;

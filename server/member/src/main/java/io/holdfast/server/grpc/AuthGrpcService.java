@@ -238,7 +238,10 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     if (!request.hasPerm()) {
       throw EtcdError.PERMISSION_NOT_GIVEN.asException();
     }
-    io.holdfast.api.authpb.Permission permission = request.getPerm();
+    return permission(request.getPerm());
+  }
+
+  static Permission permission(io.holdfast.api.authpb.Permission permission) {
     KeyRange range = KeyRange.of(Bytes.of(permission.getKey()), Bytes.of(permission.getRangeEnd()));
     return switch (permission.getPermType()) {
       case READ -> new Permission(range, AccessKind.READ);
@@ -248,7 +251,7 @@ final class AuthGrpcService extends AuthGrpc.AuthImplBase {
     };
   }
 
-  private static io.holdfast.api.authpb.Permission message(Permission permission) {
+  static io.holdfast.api.authpb.Permission message(Permission permission) {
     KeyRange range = permission.range();
     io.holdfast.api.authpb.Permission.Builder message =
         io.holdfast.api.authpb.Permission.newBuilder()

@@ -106,8 +106,11 @@ final class RangeStreaming {
     Reservation memory = budget.open();
     try {
       // A piece ends early when large values follow small ones.
+      boolean reachesLimit = query.limit() > 0 && sentKeys + pieceKeys >= query.limit();
       read =
-          keyValues.within(new ResponseMemory(memory, 2L * pieceBytes)).range(nextPiece(), local);
+          keyValues
+              .within(new ResponseMemory(memory, 2L * pieceBytes, reachesLimit))
+              .range(nextPiece(), local);
     } catch (RuntimeException e) {
       memory.close();
       fail(e);

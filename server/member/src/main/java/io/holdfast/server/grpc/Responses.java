@@ -17,7 +17,7 @@ import io.holdfast.server.service.ClusterMember;
 import io.holdfast.server.service.LeaseTimeToLive;
 
 /** Writes the records of the domain as etcd's response messages. Byte arrays are shared. */
-final class Responses {
+public final class Responses {
   private Responses() {}
 
   static ResponseHeader header(io.holdfast.server.service.ResponseHeader header) {
@@ -34,7 +34,7 @@ final class Responses {
     return ResponseHeader.newBuilder().setRevision(revision).build();
   }
 
-  static io.holdfast.api.mvccpb.KeyValue keyValue(KeyValue pair) {
+  public static io.holdfast.api.mvccpb.KeyValue keyValue(KeyValue pair) {
     return io.holdfast.api.mvccpb.KeyValue.newBuilder()
         .setKey(Bytes.wrap(pair.key()))
         .setCreateRevision(pair.createRevision())

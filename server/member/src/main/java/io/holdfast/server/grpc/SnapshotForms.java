@@ -8,15 +8,14 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.holdfast.server.service.BackupForm;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Determines which snapshot format a caller wants. The metadata entry {@value #NAME} is {@code
  * etcd} or {@code holdfast}. Without it the format is etcd's, as etcd's clients expect, except for
- * grpc-java clients: they have always received Holdfast's format, and may rely on it. The JSON
- * gateway is not treated as a grpc-java client.
+ * Holdfast's driver, whose snapshots must preserve everything.
  */
 final class SnapshotForms implements ServerInterceptor {
   static final String NAME = "holdfast-snapshot-form";
@@ -25,7 +24,7 @@ final class SnapshotForms implements ServerInterceptor {
       Metadata.Key.of(NAME, Metadata.ASCII_STRING_MARSHALLER);
   private static final Metadata.Key<String> USER_AGENT =
       Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
-  private static final List<String> JAVA = List.of("grpc-java-netty", "grpc-java-okhttp");
+  private static final Pattern DRIVER = Pattern.compile("(?:^| )holdfast/\\S+ grpc-java");
   private static final Context.Key<BackupForm> WANTED =
       Context.keyWithDefault(NAME, BackupForm.ETCD);
 
@@ -41,7 +40,7 @@ final class SnapshotForms implements ServerInterceptor {
     BackupForm form;
     if (said == null) {
       String program = Optional.ofNullable(headers.get(USER_AGENT)).orElse("");
-      form = JAVA.stream().anyMatch(program::contains) ? BackupForm.HOLDFAST : BackupForm.ETCD;
+      form = DRIVER.matcher(program).find() ? BackupForm.HOLDFAST : BackupForm.ETCD;
     } else {
       switch (said.strip().toLowerCase(Locale.ROOT)) {
         case "etcd" -> form = BackupForm.ETCD;

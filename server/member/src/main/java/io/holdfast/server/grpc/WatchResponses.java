@@ -19,7 +19,7 @@ final class WatchResponses {
   /**
    * The protobuf field number that Holdfast adds to etcd's watch response. The field holds the
    * period over which application instances spread their status reports after a change; see
-   * docs/reference/etcd-api.md.
+   * docs/reference/etcd-compatibility.md.
    */
   private static final int SPREAD = 1000;
 

@@ -1,13 +1,9 @@
 package io.holdfast.server.member;
 
-import io.holdfast.server.auth.Caller;
 import io.holdfast.server.member.opening.Resources;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
-import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
-import io.holdfast.server.member.usecase.DeclaredProfiles;
 import io.holdfast.server.member.usecase.UseCases;
 import io.holdfast.server.service.WritePhase;
 import java.util.concurrent.ExecutorService;
@@ -16,17 +12,6 @@ import java.util.concurrent.ExecutorService;
 public record FeatureContext(Replica replica, UseCases useCases, Resources resources) {
   public MemberContext member() {
     return replica.context();
-  }
-
-  /** Returns the directory of the applications that a caller may see. */
-  public ApplicationDirectory directory(StoreView store, Caller caller) {
-    return useCases.extensions().get(ApplicationDirectory.Source.class).open(store, caller);
-  }
-
-  /** Returns the check of the profiles that a caller names. */
-  public DeclaredProfiles declaredProfiles(StoreView store, Caller caller) {
-    return new DeclaredProfiles(
-        member(), useCases.extensions().get(ApplicationDirectory.Source.class), store, caller);
   }
 
   /**

@@ -196,6 +196,11 @@ public final class Member implements AutoCloseable {
     return CompletableFuture.allOf(duties.bootstrap().done(), duties.revision().done());
   }
 
+  /** Frees the memory that only the startup needed. It pauses, so call it before clients come. */
+  public void releaseStartupMemory() {
+    duties.releaseStartupMemory();
+  }
+
   /** The ids of those whose votes count, as far as this member knows. */
   Set<Long> voterIds() {
     return context.node().status().confState().voters();

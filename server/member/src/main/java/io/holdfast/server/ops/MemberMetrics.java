@@ -246,11 +246,11 @@ public class MemberMetrics extends Collector {
         "The auth store revision, which increases with each change to users and roles.",
         counters.authRevision());
     watches(families, counters.watches());
-    families.gauge("etcd_debugging_lease_live_total", "Leases.", counters.leases());
+    families.gauge("etcd_debugging_lease_live_total", "Number of leases.", counters.leases());
   }
 
   private static void watches(MetricFamilies families, WatchFigures watches) {
-    families.gauge("etcd_debugging_mvcc_watcher_total", "Watchers.", watches.watchers());
+    families.gauge("etcd_debugging_mvcc_watcher_total", "Number of watchers.", watches.watchers());
     families.gauge(
         "etcd_debugging_mvcc_slow_watcher_total",
         "Number of watchers that lag behind.",

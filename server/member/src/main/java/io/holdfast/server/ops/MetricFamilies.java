@@ -30,6 +30,17 @@ public final class MetricFamilies {
 
   private final List<MetricFamilySamples> families = new ArrayList<>(64);
 
+  /** A family that knows its labels even while it has no samples. The manual lists them. */
+  static final class Labeled extends MetricFamilySamples {
+    final List<String> labels;
+
+    private Labeled(
+        String name, Collector.Type type, String help, List<String> labels, List<Sample> samples) {
+      super(name, type, help, samples);
+      this.labels = labels;
+    }
+  }
+
   public List<MetricFamilySamples> list() {
     return families;
   }
@@ -65,7 +76,7 @@ public final class MetricFamilies {
   /** A gauge of the value 1 that carries a text as its label. */
   void info(String name, String help, String label, String text) {
     Sample sample = new Sample(name, List.of(label), List.of(text), 1);
-    families.add(new MetricFamilySamples(name, Collector.Type.GAUGE, help, List.of(sample)));
+    families.add(new Labeled(name, Collector.Type.GAUGE, help, List.of(label), List.of(sample)));
   }
 
   /** Starts metrics that have one sample for each item, under one label. */
@@ -104,7 +115,7 @@ public final class MetricFamilies {
       for (T item : items) {
         samples.add(new Sample(name, labels, labelValues.apply(item), value.applyAsDouble(item)));
       }
-      families.add(new MetricFamilySamples(name, type, help, samples));
+      families.add(new Labeled(name, type, help, labels, samples));
     }
   }
 
@@ -163,10 +174,11 @@ public final class MetricFamilies {
           samples.addAll(samples(name, labels, values, histogram));
         });
     families.add(
-        new MetricFamilySamples(
+        new Labeled(
             name,
             Collector.Type.HISTOGRAM,
             "Time to apply Raft log entries, in seconds.",
+            labels,
             samples));
   }
 
@@ -181,8 +193,12 @@ public final class MetricFamilies {
           samples.addAll(samples(name, labels, values, histogram));
         });
     families.add(
-        new MetricFamilySamples(
-            name, Collector.Type.HISTOGRAM, "Request latency by type, in seconds.", samples));
+        new Labeled(
+            name,
+            Collector.Type.HISTOGRAM,
+            "Request latency by type, in seconds.",
+            labels,
+            samples));
   }
 
   /** How long reading ranges from the store took, by outcome. */
@@ -192,10 +208,11 @@ public final class MetricFamilies {
     List<Sample> samples = new ArrayList<>(samples(name, labels, List.of("true"), succeeded));
     samples.addAll(samples(name, labels, List.of("false"), failed));
     families.add(
-        new MetricFamilySamples(
+        new Labeled(
             name,
             Collector.Type.HISTOGRAM,
             "Latency of range reads from the store, in seconds.",
+            labels,
             samples));
   }
 
@@ -285,8 +302,12 @@ public final class MetricFamilies {
       trips.add(new Sample(tripName + "_sum", TO, id, peer.roundTripSumSeconds()));
     }
     families.add(
-        new MetricFamilySamples(
-            tripName, Collector.Type.HISTOGRAM, "Round-trip time to a peer, in seconds.", trips));
+        new Labeled(
+            tripName,
+            Collector.Type.HISTOGRAM,
+            "Round-trip time to a peer, in seconds.",
+            TO,
+            trips));
   }
 
   /** By the kind of port. */
@@ -337,10 +358,11 @@ public final class MetricFamilies {
       handled.add(new Sample("grpc_server_handled_total", METHOD_AND_CODE, values, count.calls()));
     }
     families.add(
-        new MetricFamilySamples(
+        new Labeled(
             "grpc_server_handled_total",
             Collector.Type.COUNTER,
             "Total number of RPCs completed, by status code.",
+            METHOD_AND_CODE,
             handled));
     handlingTimes(calls);
     clientRequests(calls);
@@ -380,8 +402,7 @@ public final class MetricFamilies {
         .handlingTimes()
         .forEach((method, times) -> samples.addAll(samples(name, METHOD, valuesOf(method), times)));
     families.add(
-        new MetricFamilySamples(
-            name, Collector.Type.HISTOGRAM, "RPC latency, in seconds.", samples));
+        new Labeled(name, Collector.Type.HISTOGRAM, "RPC latency, in seconds.", METHOD, samples));
   }
 
   private static List<String> valuesOf(RpcMetrics.Method method) {

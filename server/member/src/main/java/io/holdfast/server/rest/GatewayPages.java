@@ -1,5 +1,6 @@
 package io.holdfast.server.rest;
 
+import io.holdfast.server.rest.http.PlainText;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;

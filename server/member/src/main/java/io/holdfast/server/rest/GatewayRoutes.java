@@ -95,5 +95,8 @@ final class GatewayRoutes {
     routes.put("/v3/holdfast/role/exclude", RolesGrpc.getExcludeMethod());
     routes.put("/v3/holdfast/role/privilege/grant", RolesGrpc.getGrantPrivilegesMethod());
     routes.put("/v3/holdfast/role/privilege/revoke", RolesGrpc.getRevokePrivilegesMethod());
+    routes.put("/v3/holdfast/role/list", RolesGrpc.getListMethod());
+    routes.put("/v3/holdfast/role/update", RolesGrpc.getUpdateMethod());
+    routes.put("/v3/holdfast/role/update-user", RolesGrpc.getUpdateUserMethod());
   }
 }

@@ -10,6 +10,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.ops.HealthTotals;
 import io.holdfast.server.reserved.ReadOnlyIds;
+import io.holdfast.server.rest.http.PlainText;
 import io.holdfast.server.service.HealthFacts;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.MaintenanceService;
@@ -45,7 +46,7 @@ final class HealthEndpoints {
   private interface Check extends Function<Sources, CompletionStage<Optional<String>>> {}
 
   private static final RangeQuery ONE_KEY =
-      RangeQuery.builder(KeyRange.all()).limit(1).keysOnly(true).build();
+      RangeQuery.builder(KeyRange.single(new byte[1])).keysOnly(true).build();
   private static final String SERIALIZABLE_READ = "serializable_read";
   private static final String STARTING = "the member is starting";
 

@@ -9,6 +9,7 @@ import io.holdfast.server.grpc.ClientApi;
 import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.grpc.listener.HttpExchanges;
 import io.holdfast.server.rest.JsonSplitter.MalformedJsonException;
+import io.holdfast.server.rest.http.UnreadBody;
 import io.holdfast.server.rest.stream.JsonPieces;
 import io.holdfast.server.rest.stream.PacedWriter;
 import io.holdfast.server.rest.stream.RequestMemory;

@@ -12,6 +12,8 @@ import io.grpc.StatusRuntimeException;
 import io.holdfast.server.grpc.CallerAddress;
 import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.memory.MemoryBudget;
+import io.holdfast.server.rest.http.AccessControl;
+import io.holdfast.server.rest.http.PlainText;
 import io.holdfast.server.rest.stream.RequestMemory;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;

@@ -14,6 +14,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.StatusRuntimeException;
+import io.holdfast.server.rest.http.JsonPlace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;

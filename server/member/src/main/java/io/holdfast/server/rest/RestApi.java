@@ -5,7 +5,9 @@ import io.holdfast.server.grpc.ClientApi;
 import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.ops.HealthTotals;
 import io.holdfast.server.rest.http.ApiGate;
+import io.holdfast.server.rest.http.PlainText;
 import io.holdfast.server.rest.http.ServedMember;
+import io.quarkus.vertx.http.runtime.security.QuarkusHttpUser;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -18,6 +20,9 @@ import java.util.Optional;
 public final class RestApi {
   private static final int HEADER_BYTES_MAX = 32 * 1024;
   private static final MemoryBudget UNLIMITED = MemoryBudget.unlimited();
+
+  /** The route order right after Quarkus Security. Quarkus REST adds its own route there later. */
+  private static final int AFTER_AUTHENTICATION = -199;
 
   private final JsonGateway gateway;
   private final HealthEndpoints health;
@@ -73,14 +78,14 @@ public final class RestApi {
     health.addChecksTo(router);
   }
 
-  /** The health endpoints, the console and the REST API, but not the JSON gateway. */
+  /** The health endpoints and the REST API, but not the JSON gateway. */
   public void addWithoutGatewayTo(Router router) {
     health.addTo(router);
     variables.addTo(router);
     restApi.addTo(router);
-    new ConsolePages().addTo(router);
     // The router rejects a malformed host before any route.
     router.route().order(Integer.MIN_VALUE + 1).handler(this::checkEscapes);
+    router.route().order(AFTER_AUTHENTICATION).handler(RestApi::dropFailureHandler);
     router.route().order(Integer.MIN_VALUE).failureHandler(this::failed);
     router.errorHandler(400, call -> malformed(call));
     router.errorHandler(404, call -> PlainText.send(call.request(), 404, "404 page not found\n"));
@@ -94,6 +99,15 @@ public final class RestApi {
       malformed(call);
       return;
     }
+    call.next();
+  }
+
+  /**
+   * Removes Quarkus' handler of failed authentication, which no route uses. If Quarkus REST finds
+   * it, it builds a matcher of all resources for the request, only to name its path in metrics.
+   */
+  private static void dropFailureHandler(RoutingContext call) {
+    call.remove(QuarkusHttpUser.AUTH_FAILURE_HANDLER);
     call.next();
   }
 

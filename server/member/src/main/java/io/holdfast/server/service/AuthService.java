@@ -1,8 +1,10 @@
 package io.holdfast.server.service;
 
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.Origin;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.auth.RoleContent;
 import io.holdfast.server.auth.RoleExtension;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.List;
@@ -46,7 +48,7 @@ public interface AuthService {
   /**
    * The same caller by today's users; cheap.
    *
-   * @return empty when the user was deleted or the password changed since
+   * @return empty when the user was deleted, the password changed or the token was revoked since
    */
   Optional<Caller.SignedIn> renewed(Caller.SignedIn known);
 
@@ -111,6 +113,15 @@ public interface AuthService {
   CompletionStage<Response<String>> authenticateRequest(String user, String password);
 
   /**
+   * Revokes a token of any kind. On completion, every member rejects it, or must catch up before it
+   * accepts a write or a linearizable read. Revoking it again succeeds.
+   *
+   * @return AUTHENTICATION_IS_NOT_ENABLED; INVALID_AUTH_TOKEN for one that is malformed, expired or
+   *     not signed by a known key; NOT_CAPABLE until all members are upgraded; TOO_MANY_REQUESTS
+   */
+  CompletionStage<Void> signOut(String token, Origin origin);
+
+  /**
    * @param noPassword whether the user signs in by certificate only; the password is ignored then
    */
   CompletionStage<Response<Void>> userAdd(
@@ -143,7 +154,18 @@ public interface AuthService {
 
   CompletionStage<Response<List<String>>> roleList(Caller caller);
 
+  /** ROLE_IS_IN_USE while it has {@link RoleDependents}. */
   CompletionStage<Response<Void>> roleDelete(Caller caller, String name);
+
+  CompletionStage<Response<AccessList>> accessList(Caller caller, String filter);
+
+  /** Replaces a role's content atomically. ACCESS_CONFLICT, UPGRADE_UNFINISHED. */
+  CompletionStage<Response<Void>> roleUpdate(
+      Caller caller, String role, RoleContent before, RoleContent after);
+
+  /** Replaces a user's roles atomically. ACCESS_CONFLICT, UPGRADE_UNFINISHED. */
+  CompletionStage<Response<Void>> userUpdateRoles(
+      Caller caller, String user, List<String> before, List<String> after);
 
   CompletionStage<Response<Void>> roleGrantPermission(
       Caller caller, String role, Permission permission);

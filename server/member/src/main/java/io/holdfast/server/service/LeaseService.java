@@ -40,4 +40,10 @@ public interface LeaseService {
 
   /** The ids of all leases, linearizable. */
   CompletionStage<Response<List<Long>>> leases();
+
+  /**
+   * The IDs of the leases that have keys, all of which the caller may read; all leases for root.
+   * Linearizable.
+   */
+  CompletionStage<Response<List<Long>>> readableLeases();
 }

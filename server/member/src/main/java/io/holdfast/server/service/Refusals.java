@@ -1,8 +1,7 @@
 package io.holdfast.server.service;
 
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.service.Preview.Finding;
-import io.holdfast.server.service.Preview.Kind;
+import io.holdfast.server.service.WriteFinding.Kind;
 
 /**
  * Receives the refusals of checks that a write and its preview share. For a write, the first
@@ -20,9 +19,9 @@ public interface Refusals {
    * Reports a refusal: {@code finding} is what a preview shows, and {@code error} is what a write
    * fails with.
    */
-  void add(Finding finding, StoreException error);
+  void add(WriteFinding finding, StoreException error);
 
   default void add(Kind kind, String key, StoreException error) {
-    add(Finding.refusal(kind, key, error), error);
+    add(WriteFinding.refusal(kind, key, error), error);
   }
 }

@@ -69,6 +69,11 @@ public record Requester(
     return new Requester(other, granted, gone, viewer, notes, annotation, checkedProfiles);
   }
 
+  /** Returns a copy with another caller, who is also the {@link #viewer}. */
+  public Requester by(Caller other) {
+    return new Requester(other, exemptions, gone, other, notes, annotation, checkedProfiles);
+  }
+
   public Fence fence() {
     return caller.origin().fence();
   }

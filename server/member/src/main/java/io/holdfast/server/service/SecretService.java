@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which values are secrets (docs/security/secrets.md). It reads the store and parses, so
+ * Decides which values are secrets (docs/operate/secrets.md). It reads the store and parses, so
  * call it only inside {@code ClientWork}.
  */
 public interface SecretService {

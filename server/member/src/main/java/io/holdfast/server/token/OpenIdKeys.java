@@ -147,7 +147,7 @@ final class OpenIdKeys {
     return fetching;
   }
 
-  /** Whether keys are being fetched after this: not again and again for a key that nobody has. */
+  /** Whether a fetch has started or is running: not again and again for a key that nobody has. */
   synchronized boolean refresh() {
     long now = nanoTime.getAsLong();
     if (fetching.isDone() && now - askedAtNanos >= PAUSE_NANOS) {
@@ -157,6 +157,7 @@ final class OpenIdKeys {
               .thenComposeAsync(this::getKeySet)
               .thenAccept(this::learn)
               .exceptionally(this::complain);
+      return true;
     }
     return !fetching.isDone();
   }

@@ -58,6 +58,8 @@ public final class SignedTokens {
     JwtClaims claims = new JwtClaims();
     claims.setStringClaim(USER, user);
     claims.setClaim(REVISION, authRevision);
+    // Otherwise two sign-ins within a second could get the same token, and one sign-out end both.
+    claims.setGeneratedJwtId();
     claims.setExpirationTime(
         NumericDate.fromSeconds((nowMillis + options.ttlMillis()) / MILLIS_PER_SECOND));
     options.audience().ifPresent(claims::setAudience);

@@ -24,7 +24,7 @@ import javax.net.ssl.SSLParameters;
  * Thread-safe.
  */
 final class DirectUpgrade {
-  /** In the response headers of a stream. Earlier releases neither send nor read it. */
+  /** In the response headers of a stream. */
   static final Metadata.Key<byte[]> TICKET =
       Metadata.Key.of("holdfast-ticket-bin", Metadata.BINARY_BYTE_MARSHALLER);
 

@@ -105,9 +105,10 @@ final class PeerVersions {
     }
   }
 
-  /** What another member has; empty if nobody has said so. */
+  /** What a member has; empty if nobody has said so. */
   synchronized Optional<String> of(long memberId) {
-    return Optional.ofNullable(told.getOrDefault(memberId, heard.get(memberId)));
+    return Optional.ofNullable(
+        memberId == self ? own.get() : told.getOrDefault(memberId, heard.get(memberId)));
   }
 
   /** These have left the cluster. */

@@ -69,7 +69,7 @@ public interface Peers extends Transport {
     return OptionalLong.empty();
   }
 
-  /** The version that another member has told, with its feature level; empty if it has not. */
+  /** The version of this or another member, with its feature level; empty if it has told none. */
   Optional<String> version(long memberId);
 
   /** Members below this level are refused from now on, and are sent nothing. */

@@ -3,7 +3,7 @@ package io.holdfast.server.transport;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.holdfast.server.node.port.HeldPrefix;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.message.InstallSnapshot;
 import io.holdfast.server.transport.wire.PeerSnapshotAnswer;

@@ -4,7 +4,7 @@ import io.holdfast.server.node.port.NodePorts;
 import io.holdfast.server.raft.Input;
 import io.holdfast.server.raft.RaftStatus;
 import io.holdfast.server.raft.Ready;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.util.function.Consumer;
 
 /**

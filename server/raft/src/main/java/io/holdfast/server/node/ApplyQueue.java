@@ -1,7 +1,7 @@
 package io.holdfast.server.node;
 
 import io.holdfast.server.node.port.NodePorts;
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import io.holdfast.server.raft.message.Message;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.holdfast.server.node;
 
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.IndeterminateException;
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.RaftStatus;
 import io.holdfast.server.raft.Ready;
 import io.holdfast.server.raft.Rejection;
+import io.holdfast.server.raft.log.Entry;
 import io.holdfast.server.raft.membership.ConfState;
 import java.util.ArrayDeque;
 import java.util.Iterator;

@@ -9,7 +9,7 @@ import io.holdfast.server.node.port.Transport;
 import io.holdfast.server.raft.Input;
 import io.holdfast.server.raft.Outgoing;
 import io.holdfast.server.raft.Ready;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.holdfast.server.node;
 
 import io.holdfast.server.raft.Ready;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 
 /**
  * How the node gets what the core asks for onto the disk. Called on the loop thread, in the order

@@ -2,8 +2,8 @@ package io.holdfast.server.node;
 
 import io.holdfast.server.memory.MemoryPlan;
 import io.holdfast.server.node.port.StateMachine;
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.holdfast.server.node.port.ReceivedSnapshot;
 import io.holdfast.server.node.port.StateMachine;
 import io.holdfast.server.raft.RaftStatus;
 import io.holdfast.server.raft.Ready;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.message.InstallSnapshot;
 import java.io.IOException;
 import java.util.Optional;

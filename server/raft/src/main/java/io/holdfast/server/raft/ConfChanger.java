@@ -1,7 +1,10 @@
-package io.holdfast.server.raft.membership;
+package io.holdfast.server.raft;
 
 import io.holdfast.server.raft.Rejection.Reason;
+import io.holdfast.server.raft.membership.ConfChange;
 import io.holdfast.server.raft.membership.ConfChange.Step;
+import io.holdfast.server.raft.membership.ConfState;
+import io.holdfast.server.raft.membership.LoggedConfChange;
 import java.util.SortedSet;
 import java.util.TreeSet;
 

@@ -1,5 +1,6 @@
 package io.holdfast.server.raft;
 
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfChange;
 import io.holdfast.server.raft.message.Message;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.holdfast.server.raft;
 
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.util.Arrays;
 import java.util.List;
 

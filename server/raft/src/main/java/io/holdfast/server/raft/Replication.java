@@ -1,7 +1,9 @@
 package io.holdfast.server.raft;
 
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfChange;
-import io.holdfast.server.raft.membership.ConfChanger;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.membership.LoggedConfChange;
 import io.holdfast.server.raft.message.AppendEntries;

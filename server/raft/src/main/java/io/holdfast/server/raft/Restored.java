@@ -1,5 +1,7 @@
 package io.holdfast.server.raft;
 
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.util.List;
 import java.util.Objects;
 

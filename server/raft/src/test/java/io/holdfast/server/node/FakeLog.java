@@ -2,9 +2,9 @@ package io.holdfast.server.node;
 
 import io.holdfast.server.error.StorageFailure;
 import io.holdfast.server.node.port.LogStore;
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.HardState;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

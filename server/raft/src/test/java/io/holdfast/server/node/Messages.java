@@ -1,7 +1,7 @@
 package io.holdfast.server.node;
 
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
 import io.holdfast.server.raft.message.AppendEntries;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

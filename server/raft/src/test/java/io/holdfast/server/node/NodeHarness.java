@@ -11,7 +11,7 @@ import io.holdfast.server.raft.RaftConfig;
 import io.holdfast.server.raft.RaftCore;
 import io.holdfast.server.raft.RaftStatus;
 import io.holdfast.server.raft.Restored;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

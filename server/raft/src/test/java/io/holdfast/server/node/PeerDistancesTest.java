@@ -2,9 +2,9 @@ package io.holdfast.server.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.Input;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
 import io.holdfast.server.raft.message.AppendEntries;
 import io.holdfast.server.raft.message.AppendEntriesResponse;
 import java.util.List;

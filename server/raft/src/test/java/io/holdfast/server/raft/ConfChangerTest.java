@@ -1,4 +1,4 @@
-package io.holdfast.server.raft.membership;
+package io.holdfast.server.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.raft.Rejection.Reason;
+import io.holdfast.server.raft.membership.ConfChange;
 import io.holdfast.server.raft.membership.ConfChange.Kind;
 import io.holdfast.server.raft.membership.ConfChange.Step;
+import io.holdfast.server.raft.membership.ConfState;
+import io.holdfast.server.raft.membership.LoggedConfChange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

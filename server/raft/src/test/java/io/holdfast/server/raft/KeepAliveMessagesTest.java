@@ -5,6 +5,8 @@ import static io.holdfast.server.raft.ReturnedProposalsTest.leader;
 import static io.holdfast.server.raft.ReturnedProposalsTest.receive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
 import io.holdfast.server.raft.message.AppendEntries;
 import io.holdfast.server.raft.message.AppendEntriesResponse;
 import java.util.List;

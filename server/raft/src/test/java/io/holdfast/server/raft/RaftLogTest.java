@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import java.util.ArrayList;
 import java.util.List;

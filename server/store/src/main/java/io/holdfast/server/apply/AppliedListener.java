@@ -2,7 +2,7 @@ package io.holdfast.server.apply;
 
 import io.holdfast.server.mvcc.CommittedRevision;
 import io.holdfast.server.mvcc.MvccStore;
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import java.util.List;
 
 /** Follows the applier, on the loop thread; must be short. */

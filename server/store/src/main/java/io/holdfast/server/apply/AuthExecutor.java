@@ -25,6 +25,9 @@ final class AuthExecutor {
     } else if (change instanceof Command.AuthDisable) {
       store.disable();
       tokens.endAll();
+    } else if (change instanceof Command.SignOut signOut) {
+      store.revoke(signOut.token(), signOut.nowMillis());
+      tokens.end(signOut.token().key());
     } else if (change instanceof Command.UserAdd add) {
       store.addUser(add.name(), add.passwordHash(), add.noPassword());
     } else if (change instanceof Command.UserDelete delete) {
@@ -64,6 +67,10 @@ final class AuthExecutor {
       store.grantPrivileges(granted.role(), granted.privileges());
     } else if (change instanceof Command.RolePrivileges revoked) {
       store.revokePrivileges(revoked.role(), revoked.privileges());
+    } else if (change instanceof Command.RoleUpdate update) {
+      store.updateRole(update.role(), update.before(), update.after());
+    } else if (change instanceof Command.UserRolesUpdate update) {
+      store.updateRolesOf(update.user(), update.before(), update.after());
     } else if (change instanceof Command.TenantSet set) {
       store.setTenant(set.tenant());
     } else if (change instanceof Command.TenantDelete delete) {

@@ -1,8 +1,10 @@
 package io.holdfast.server.apply;
 
 import io.holdfast.server.alarm.Alarm;
+import io.holdfast.server.auth.IssuedToken;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.auth.RoleContent;
 import io.holdfast.server.auth.RoleExtension;
 import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.lease.LeaseCheckpoint;
@@ -203,12 +205,23 @@ public sealed interface Command {
   /** Gives a learner a vote. */
   record MemberPromote(long memberId) implements MembershipChange {}
 
-  /** Changes users, roles, or whether they count. Only root may, once authentication is on. */
+  /**
+   * Changes users, roles, tokens, or whether they count. Once authentication is on, all but {@link
+   * SignOut} need root.
+   */
   sealed interface AuthChange extends Command {}
 
   record AuthEnable() implements AuthChange {}
 
   record AuthDisable() implements AuthChange {}
+
+  /**
+   * Revokes a token that was presented to the proposing member. Members below feature level 13
+   * cannot read it.
+   *
+   * @param nowMillis that member's time, which decides what earlier revocations are forgotten
+   */
+  record SignOut(IssuedToken token, long nowMillis) implements AuthChange {}
 
   /**
    * @param passwordHash made before proposing; empty without a password
@@ -270,6 +283,19 @@ public sealed interface Command {
       implements ExtendedAuthChange {
     public RolePrivileges {
       privileges = Set.copyOf(privileges);
+    }
+  }
+
+  /** Replaces a role's content, if it still is {@code before}. Needs feature level 13. */
+  record RoleUpdate(String role, RoleContent before, RoleContent after)
+      implements ExtendedAuthChange {}
+
+  /** Replaces a user's roles, if they still are {@code before}. Needs feature level 13. */
+  record UserRolesUpdate(String user, List<String> before, List<String> after)
+      implements ExtendedAuthChange {
+    public UserRolesUpdate {
+      before = before.stream().distinct().sorted().toList();
+      after = after.stream().distinct().sorted().toList();
     }
   }
 

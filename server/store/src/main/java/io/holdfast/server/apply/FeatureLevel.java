@@ -29,13 +29,17 @@ public enum FeatureLevel {
   /** The undo log outlasts a change of tenant. */
   RESTARTS,
   PRECONDITIONS,
-  SHARED_LAYERS;
+  SHARED_LAYERS,
+  /** Rollouts have events, and a list of shared layers is a draft whose key instances read. */
+  EVENTS,
+  /** A token can be revoked, and one command saves a whole role or all roles of a user. */
+  ACCESS_UPDATES;
 
   /** The lowest level at which a cluster runs, and the lowest that a peer may have. */
   public static final FeatureLevel FLOOR = SHARED_LAYERS;
 
   /** The level of this release. */
-  public static final FeatureLevel LATEST = SHARED_LAYERS;
+  public static final FeatureLevel LATEST = ACCESS_UPDATES;
 
   /** Follows the level's number in a member's version. Peers find the number by it. */
   private static final String TRAILER = "+seal+roles+companions";

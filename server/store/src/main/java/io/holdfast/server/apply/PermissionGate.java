@@ -50,7 +50,7 @@ public final class PermissionGate {
 
   /** What is not named here needs root: a new command is forbidden until somebody decides. */
   private void check(Command command) {
-    if (command instanceof Command.Authenticate) {
+    if (command instanceof Command.Authenticate || command instanceof Command.SignOut) {
       return;
     }
     state.checkSignedIn(caller);

@@ -8,7 +8,7 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.MvccOptions;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.node.port.ReceivedSnapshot;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

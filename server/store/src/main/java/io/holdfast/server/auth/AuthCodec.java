@@ -32,6 +32,9 @@ final class AuthCodec {
   /** Earlier releases pass over these, too. */
   static final byte TENANT = 't';
 
+  /** From feature level 13 on. The name is the token's ID. */
+  static final byte REVOKED_TOKEN = 'v';
+
   static final byte[] SETTINGS = {'s'};
 
   private AuthCodec() {}
@@ -195,6 +198,22 @@ final class AuthCodec {
                   in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
           return new Tenant(name(key), prefix, owner, quotas, in.readLong());
         });
+  }
+
+  static byte[] encode(IssuedToken token) {
+    return write(
+        out -> {
+          writeBytes(out, token.user().getBytes(StandardCharsets.UTF_8));
+          out.writeLong(token.endMillis());
+        });
+  }
+
+  static IssuedToken token(byte[] key, byte[] value) {
+    return read(
+        value,
+        in ->
+            new IssuedToken(
+                name(key), new String(readBytes(in), StandardCharsets.UTF_8), in.readLong()));
   }
 
   private static byte[] write(Writer writer) {

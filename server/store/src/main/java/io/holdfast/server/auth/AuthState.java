@@ -5,7 +5,6 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,13 +24,20 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class AuthState {
   /** A store in which nothing was ever changed. */
   static final AuthState FIRST =
-      new AuthState(false, 1, new TreeMap<>(), new TreeMap<>(), Tenants.NONE);
+      new AuthState(
+          false,
+          1,
+          ByName.<User>of(new TreeMap<>(), HeapSizes::size),
+          ByName.<Role>of(new TreeMap<>(), HeapSizes::size),
+          Tenants.NONE,
+          RevokedTokens.NONE);
 
   private final boolean enabled;
   private final long revision;
-  private final SortedMap<String, User> users;
-  private final SortedMap<String, Role> roles;
+  private final ByName<User> users;
+  private final ByName<Role> roles;
   private final Tenants tenants;
+  private final RevokedTokens revoked;
   private final RoleGraph graph;
   private final List<String> ofAll;
   private final Rights ofGuests;
@@ -50,14 +56,16 @@ public final class AuthState {
   AuthState(
       boolean enabled,
       long revision,
-      SortedMap<String, User> users,
-      SortedMap<String, Role> roles,
-      Tenants tenants) {
+      ByName<User> users,
+      ByName<Role> roles,
+      Tenants tenants,
+      RevokedTokens revoked) {
+    this.revoked = revoked;
     this.tenants = tenants;
     this.enabled = enabled;
     this.revision = revision;
-    this.users = Collections.unmodifiableSortedMap(users);
-    this.roles = Collections.unmodifiableSortedMap(roles);
+    this.users = users;
+    this.roles = roles;
     this.companionsCount = true;
     this.graph = new RoleGraph(this.roles);
     Role guest = roles.get(Role.GUEST);
@@ -67,7 +75,8 @@ public final class AuthState {
     this.rightsByUser = new ConcurrentHashMap<>();
   }
 
-  private AuthState(AuthState other, boolean companionsCount) {
+  private AuthState(AuthState other, boolean companionsCount, RevokedTokens revoked) {
+    this.revoked = revoked;
     this.enabled = other.enabled;
     this.revision = other.revision;
     this.users = other.users;
@@ -82,7 +91,11 @@ public final class AuthState {
 
   /** The same users and permissions, each for the keys alone that it names. */
   public AuthState withoutCompanions() {
-    return new AuthState(this, false);
+    return new AuthState(this, false, revoked);
+  }
+
+  AuthState withRevoked(RevokedTokens tokens) {
+    return new AuthState(this, companionsCount, tokens);
   }
 
   /** The same users, with nothing but what roles of etcd have. */
@@ -93,7 +106,13 @@ public final class AuthState {
       plain =
           plainRoles.equals(roles)
               ? this
-              : new AuthState(enabled, revision, users, plainRoles, tenants);
+              : new AuthState(
+                  enabled,
+                  revision,
+                  users,
+                  ByName.of(plainRoles, HeapSizes::size),
+                  tenants,
+                  revoked);
     }
     return plain;
   }
@@ -113,18 +132,35 @@ public final class AuthState {
     return revision;
   }
 
-  /** By name. */
-  public SortedMap<String, User> users() {
+  /** In the order of their names. */
+  public Map<String, User> users() {
     return users;
   }
 
-  /** By name. */
-  public SortedMap<String, Role> roles() {
+  /** In the order of their names. */
+  public Map<String, Role> roles() {
     return roles;
+  }
+
+  ByName<User> usersByName() {
+    return users;
+  }
+
+  ByName<Role> rolesByName() {
+    return roles;
+  }
+
+  /** Returns the heap size of all users and roles, by {@link HeapSizes}. */
+  public long userAndRoleBytes() {
+    return users.bytes() + roles.bytes();
   }
 
   public Tenants tenants() {
     return tenants;
+  }
+
+  public RevokedTokens revoked() {
+    return revoked;
   }
 
   /** The tenant that a caller belongs to: whose role they have. The first by name, of several. */
@@ -211,10 +247,13 @@ public final class AuthState {
   }
 
   /**
-   * Whether somebody who was recognized once is that user now: not deleted, same password. Of whom
-   * another issuer names nothing is known here.
+   * Whether somebody who was recognized once is that user now: not deleted, same password, not
+   * signed out. Of a user of another issuer, only the last is known here.
    */
   public boolean isStill(Caller.SignedIn known) {
+    if (revoked.contains(known.tokenId())) {
+      return false;
+    }
     User user = users.get(known.user());
     return user == null
         ? !known.roles().isEmpty()
@@ -249,10 +288,27 @@ public final class AuthState {
     return !enabled || caller instanceof Caller.Cluster;
   }
 
+  /**
+   * Returns a caller who may also read the keys that this one may plan ({@code PlannerKeys}), or
+   * the same object if there are none. Whoever uses it must keep all secrets out of the response.
+   */
+  public Caller asPlanner(Caller caller) {
+    return enabled
+            && caller instanceof Caller.SignedIn known
+            && ownRights(known).planning().isPresent()
+        ? known.asPlanner()
+        : caller;
+  }
+
   private Rights rightsOf(Caller caller) {
     if (!(caller instanceof Caller.SignedIn known)) {
       return ofGuests;
     }
+    Rights own = ownRights(known);
+    return known.planning() ? own.planning().orElse(own) : own;
+  }
+
+  private Rights ownRights(Caller.SignedIn known) {
     return known.roles().isEmpty()
         ? rightsOfUser(known.user())
         : rightsFromOutside.computeIfAbsent(
@@ -291,13 +347,22 @@ public final class AuthState {
   /**
    * Checks that a caller is somebody, or that nobody in particular may do something.
    *
-   * @throws io.holdfast.server.error.StoreException USER_NAME_IS_EMPTY for an anonymous one
+   * @throws io.holdfast.server.error.StoreException USER_NAME_IS_EMPTY for an anonymous one,
+   *     INVALID_AUTH_TOKEN for one who has signed out
    */
   public void checkSignedIn(Caller caller) {
+    checkNotSignedOut(caller);
     if (!isUnrestricted(caller)
         && !(caller instanceof Caller.SignedIn)
         && !ofGuests.allowSomething()) {
       throw EtcdError.USER_NAME_IS_EMPTY.asException();
+    }
+  }
+
+  /** Throws INVALID_AUTH_TOKEN if the caller's token is revoked. */
+  public void checkNotSignedOut(Caller caller) {
+    if (enabled && caller instanceof Caller.SignedIn known && revoked.contains(known.tokenId())) {
+      throw EtcdError.INVALID_AUTH_TOKEN.asException();
     }
   }
 
@@ -353,6 +418,7 @@ public final class AuthState {
     if (isUnrestricted(caller)) {
       return;
     }
+    checkNotSignedOut(caller);
     String name = caller instanceof Caller.SignedIn known ? known.user() : "";
     if (name.isEmpty()) {
       throw EtcdError.USER_NAME_IS_EMPTY.asException();
@@ -441,9 +507,10 @@ public final class AuthState {
   /**
    * Checks that an answer was made under the permissions by which it was admitted.
    *
-   * @throws io.holdfast.server.error.StoreException AUTH_REVISION_OLD
+   * @throws io.holdfast.server.error.StoreException AUTH_REVISION_OLD, INVALID_AUTH_TOKEN
    */
   public void checkUnchanged(Caller caller) {
+    checkNotSignedOut(caller);
     if (enabled && caller instanceof Caller.SignedIn known && known.authRevision() != revision) {
       throw EtcdError.AUTH_REVISION_OLD.asException();
     }

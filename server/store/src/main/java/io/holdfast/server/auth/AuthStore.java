@@ -7,6 +7,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,6 +61,7 @@ public final class AuthStore {
     SortedMap<String, Role> roles = new TreeMap<>();
     Map<String, RoleExtension> extensions = new HashMap<>();
     SortedMap<String, Tenant> tenants = new TreeMap<>();
+    List<IssuedToken> revoked = new ArrayList<>();
     boolean enabled = AuthState.FIRST.isEnabled();
     long revision = AuthState.FIRST.revision();
     for (StoredRecord record : records) {
@@ -72,6 +74,8 @@ public final class AuthStore {
         tenants.put(AuthCodec.name(key), AuthCodec.tenant(key, record.value()));
       } else if (key[0] == AuthCodec.EXTENSION) {
         extensions.put(AuthCodec.name(key), AuthCodec.extension(record.value()));
+      } else if (key[0] == AuthCodec.REVOKED_TOKEN) {
+        revoked.add(AuthCodec.token(key, record.value()));
       } else if (Arrays.equals(key, AuthCodec.SETTINGS)) {
         enabled = AuthCodec.enabled(record.value());
         revision = AuthCodec.revision(record.value());
@@ -79,7 +83,13 @@ public final class AuthStore {
     }
     roles.replaceAll(
         (name, role) -> role.withExtension(extensions.getOrDefault(name, RoleExtension.NONE)));
-    return new AuthState(enabled, revision, users, roles, new Tenants(tenants));
+    return new AuthState(
+        enabled,
+        revision,
+        ByName.of(users, HeapSizes::size),
+        ByName.of(roles, HeapSizes::size),
+        new Tenants(tenants),
+        new RevokedTokens(revoked));
   }
 
   /**
@@ -99,13 +109,13 @@ public final class AuthStore {
     if (!root.isRoot()) {
       throw EtcdError.ROOT_USER_DOES_NOT_HAVE_ROOT_ROLE.asException();
     }
-    publish(true, state.revision(), state.users(), state.roles());
+    publish(true, state.revision(), state.usersByName(), state.rolesByName());
   }
 
   /** Turns authentication off; when it is off already, nothing happens. */
   public void disable() {
     if (state.isEnabled()) {
-      publish(false, state.revision() + 1, state.users(), state.roles());
+      publish(false, state.revision() + 1, state.usersByName(), state.rolesByName());
     }
   }
 
@@ -135,9 +145,7 @@ public final class AuthStore {
     }
     state.user(name);
     bucket.remove(AuthCodec.key(AuthCodec.USER, name));
-    SortedMap<String, User> users = new TreeMap<>(state.users());
-    users.remove(name);
-    publish(users, state.roles());
+    publish(state.usersByName().without(name), state.rolesByName());
   }
 
   /**
@@ -208,24 +216,86 @@ public final class AuthStore {
    */
   public void include(String roleName, String included) {
     Role role = state.role(roleName);
-    if (included.equals(Role.ROOT)) {
-      // Who may do everything is to be seen by a look at the users.
-      throw EtcdError.INVALID_AUTH_MANAGEMENT.asException();
+    if (!role.extension().includes().contains(included)) {
+      Role changed = role.withExtension(role.extension().withIncluded(included));
+      checkIncludes(changed);
+      write(changed);
     }
-    state.role(included);
-    if (role.extension().includes().contains(included)) {
-      return;
+  }
+
+  /** Checks the roles that a changed role includes, before it is written. */
+  private void checkIncludes(Role changed) {
+    RoleGraph graph = new RoleGraph(state.roles());
+    for (String included : changed.extension().includes()) {
+      if (included.equals(Role.ROOT)) {
+        // Who may do everything is to be seen by a look at the users.
+        throw EtcdError.INVALID_AUTH_MANAGEMENT.asException();
+      }
+      state.role(included);
+      if (graph.reaches(included, changed.name())) {
+        throw EtcdError.ROLE_INCLUDES_ITSELF.asException();
+      }
     }
-    if (new RoleGraph(state.roles()).reaches(included, roleName)) {
-      throw EtcdError.ROLE_INCLUDES_ITSELF.asException();
-    }
-    Role changed = role.withExtension(role.extension().withIncluded(included));
-    SortedMap<String, Role> roles = new TreeMap<>(state.roles());
-    roles.put(roleName, changed);
+    ByName<Role> roles = state.rolesByName().with(changed.name(), changed);
     if (new RoleGraph(roles).longestChain() > ROLES_IN_CHAIN_MAX) {
       throw EtcdError.ROLES_NESTED_TOO_DEEP.asException();
     }
+  }
+
+  /**
+   * Replaces all that a role has, or nothing. Several permissions on one range add up. If the role
+   * has the wanted content already, nothing happens, so the call can be repeated.
+   *
+   * @throws io.holdfast.server.error.StoreException ACCESS_CONFLICT if the role's content is not
+   *     {@code before}, and as {@link #include} and {@link #grantPermission}
+   */
+  public void updateRole(String name, RoleContent before, RoleContent after) {
+    Role role = state.role(name);
+    Map<KeyRange, Permission> byRange = new LinkedHashMap<>();
+    for (Permission one : after.permissions()) {
+      byRange.merge(
+          one.range(), one, (first, other) -> new Permission(one.range(), AccessKind.READ_WRITE));
+    }
+    Role changed =
+        new Role(
+            name,
+            inOrder(List.copyOf(byRange.values())),
+            new RoleExtension(
+                List.copyOf(after.includes()), after.privileges(), role.extension().forGuests()));
+    RoleContent current = RoleContent.of(role);
+    if (current.equals(RoleContent.of(changed))) {
+      return;
+    }
+    if (!current.equals(before)) {
+      throw EtcdError.ACCESS_CONFLICT.asException();
+    }
+    changed.permissions().stream()
+        .filter(one -> !current.permissions().contains(one))
+        .forEach(one -> checkHasKeys(one.range()));
+    checkIncludes(changed);
     write(changed);
+  }
+
+  /**
+   * Replaces all roles of a user, or none. The call can be repeated.
+   *
+   * @throws io.holdfast.server.error.StoreException ACCESS_CONFLICT if the user's roles are not
+   *     {@code before}, and as {@link #grantRole} and {@link #revokeRole}
+   */
+  public void updateRolesOf(String userName, List<String> before, List<String> after) {
+    User user = state.user(userName);
+    Set<String> current = Set.copyOf(user.roles());
+    if (current.equals(Set.copyOf(after))) {
+      return;
+    }
+    if (!current.equals(Set.copyOf(before))) {
+      throw EtcdError.ACCESS_CONFLICT.asException();
+    }
+    if (state.isEnabled() && userName.equals(User.ROOT) && !after.contains(Role.ROOT)) {
+      throw EtcdError.INVALID_AUTH_MANAGEMENT.asException();
+    }
+    after.stream().filter(role -> !role.equals(Role.ROOT)).forEach(state::role);
+    write(user.withRoles(after));
   }
 
   /**
@@ -277,19 +347,20 @@ public final class AuthStore {
     }
     state.role(name);
     bucket.remove(AuthCodec.key(AuthCodec.ROLE, name));
-    SortedMap<String, Role> roles = new TreeMap<>(state.roles());
-    storeExtension(roles.remove(name).withExtension(RoleExtension.NONE));
-    roles.replaceAll(
-        (other, role) ->
-            role.extension().includes().contains(name)
-                ? storeExtension(role.withExtension(role.extension().withoutIncluded(name)))
-                : role);
-    SortedMap<String, User> users = new TreeMap<>(state.users());
+    storeExtension(state.role(name).withExtension(RoleExtension.NONE));
+    ByName<Role> roles = state.rolesByName().without(name);
+    for (Role role : state.roles().values()) {
+      if (role.extension().includes().contains(name) && !role.name().equals(name)) {
+        Role changed = role.withExtension(role.extension().withoutIncluded(name));
+        roles = roles.with(role.name(), storeExtension(changed));
+      }
+    }
+    ByName<User> users = state.usersByName();
     for (User user : state.users().values()) {
       if (user.roles().contains(name)) {
         User changed = user.withoutRole(name);
         bucket.put(AuthCodec.key(AuthCodec.USER, user.name()), AuthCodec.encode(changed));
-        users.put(user.name(), changed);
+        users = users.with(user.name(), changed);
       }
     }
     publish(users, roles);
@@ -303,9 +374,7 @@ public final class AuthStore {
    */
   public void grantPermission(String roleName, Permission permission) {
     KeyRange range = permission.range();
-    if (range.start().length == 0 || range.isEmpty()) {
-      throw EtcdError.INVALID_AUTH_MANAGEMENT.asException();
-    }
+    checkHasKeys(range);
     writePermissions(
         roleName,
         permissions -> {
@@ -347,6 +416,12 @@ public final class AuthStore {
     return records;
   }
 
+  private static void checkHasKeys(KeyRange range) {
+    if (range.start().length == 0 || range.isEmpty()) {
+      throw EtcdError.INVALID_AUTH_MANAGEMENT.asException();
+    }
+  }
+
   private static List<Permission> inOrder(List<Permission> permissions) {
     return permissions.stream().sorted(Permission.BY_FIRST_KEY).toList();
   }
@@ -362,17 +437,13 @@ public final class AuthStore {
 
   private void write(User user) {
     bucket.put(AuthCodec.key(AuthCodec.USER, user.name()), AuthCodec.encode(user));
-    SortedMap<String, User> users = new TreeMap<>(state.users());
-    users.put(user.name(), user);
-    publish(users, state.roles());
+    publish(state.usersByName().with(user.name(), user), state.rolesByName());
   }
 
   private void write(Role role) {
     bucket.put(AuthCodec.key(AuthCodec.ROLE, role.name()), AuthCodec.encode(role));
     storeExtension(role);
-    SortedMap<String, Role> roles = new TreeMap<>(state.roles());
-    roles.put(role.name(), role);
-    publish(state.users(), roles);
+    publish(state.usersByName(), state.rolesByName().with(role.name(), role));
   }
 
   private Role storeExtension(Role role) {
@@ -386,17 +457,13 @@ public final class AuthStore {
     return role;
   }
 
-  private void publish(SortedMap<String, User> users, SortedMap<String, Role> roles) {
+  private void publish(ByName<User> users, ByName<Role> roles) {
     publish(state.isEnabled(), state.revision() + 1, users, roles);
   }
 
-  private void publish(
-      boolean enabled,
-      long revision,
-      SortedMap<String, User> users,
-      SortedMap<String, Role> roles) {
+  private void publish(boolean enabled, long revision, ByName<User> users, ByName<Role> roles) {
     bucket.put(AuthCodec.SETTINGS, AuthCodec.settings(enabled, revision));
-    state = new AuthState(enabled, revision, users, roles, state.tenants());
+    state = new AuthState(enabled, revision, users, roles, state.tenants(), state.revoked());
   }
 
   /**
@@ -443,8 +510,32 @@ public final class AuthStore {
         new AuthState(
             state.isEnabled(),
             state.revision(),
-            state.users(),
-            state.roles(),
-            new Tenants(tenants));
+            state.usersByName(),
+            state.rolesByName(),
+            new Tenants(tenants),
+            state.revoked());
+  }
+
+  /**
+   * Revokes a token, and forgets those that are obsolete. The revision stays, because a new one
+   * would end every user's JWT.
+   *
+   * @throws io.holdfast.server.error.StoreException TOO_MANY_REQUESTS
+   */
+  public void revoke(IssuedToken token, long nowMillis) {
+    if (state.revoked().contains(token.id())) {
+      return;
+    }
+    state.revoked().checkRoom(token.user(), nowMillis);
+    List<IssuedToken> kept = new ArrayList<>(List.of(token));
+    for (IssuedToken earlier : state.revoked().all()) {
+      if (RevokedTokens.isObsolete(earlier, nowMillis)) {
+        bucket.remove(AuthCodec.key(AuthCodec.REVOKED_TOKEN, earlier.id()));
+      } else {
+        kept.add(earlier);
+      }
+    }
+    bucket.put(AuthCodec.key(AuthCodec.REVOKED_TOKEN, token.id()), AuthCodec.encode(token));
+    state = state.withRevoked(new RevokedTokens(kept));
   }
 }

@@ -51,15 +51,24 @@ public sealed interface Caller {
    *     admitted by older permissions than those in force is refused
    * @param roles those that a token of another issuer gives, beside the user's own
    * @param subject a digest of that token's issuer and subject, or empty; the log does not carry it
+   * @param planning whether they read the keys that they may plan; see {@link AuthState#asPlanner}
+   * @param tokenId the {@link IssuedToken#id} of their token, or empty; the log does not carry it
    */
-  record SignedIn(String user, long authRevision, Origin origin, List<String> roles, String subject)
+  record SignedIn(
+      String user,
+      long authRevision,
+      Origin origin,
+      List<String> roles,
+      String subject,
+      boolean planning,
+      String tokenId)
       implements Caller {
     public SignedIn {
       roles = List.copyOf(roles);
     }
 
     public SignedIn(String user, long authRevision, Origin origin, List<String> roles) {
-      this(user, authRevision, origin, roles, "");
+      this(user, authRevision, origin, roles, "", false, "");
     }
 
     public SignedIn(String user, long authRevision) {
@@ -68,16 +77,24 @@ public sealed interface Caller {
 
     @Override
     public Caller from(Origin other) {
-      return new SignedIn(user, authRevision, other, roles, subject);
+      return new SignedIn(user, authRevision, other, roles, subject, planning, tokenId);
     }
 
     /** The same, recognized at another revision. */
     SignedIn at(long revision) {
-      return new SignedIn(user, revision, origin, roles, subject);
+      return new SignedIn(user, revision, origin, roles, subject, planning, tokenId);
     }
 
     public SignedIn withSubject(String given) {
-      return new SignedIn(user, authRevision, origin, roles, given);
+      return new SignedIn(user, authRevision, origin, roles, given, planning, tokenId);
+    }
+
+    public SignedIn withTokenId(String given) {
+      return new SignedIn(user, authRevision, origin, roles, subject, planning, given);
+    }
+
+    SignedIn asPlanner() {
+      return new SignedIn(user, authRevision, origin, roles, subject, true, tokenId);
     }
 
     @Override

@@ -1,16 +1,27 @@
 package io.holdfast.server.auth;
 
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.reserved.PlannerKeys;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** The combined permissions and privileges of some roles. Immutable. */
-record Rights(boolean root, KeyCoverage readable, KeyCoverage writable, Set<Privilege> privileges) {
-  static final Rights NONE = new Rights(false, KeyCoverage.NOTHING, KeyCoverage.NOTHING, Set.of());
-
+/**
+ * The combined permissions and privileges of some roles. Immutable.
+ *
+ * @param planning the same with the keys that the roles may plan as readable, if there are any
+ */
+record Rights(
+    boolean root,
+    KeyCoverage readable,
+    KeyCoverage writable,
+    Set<Privilege> privileges,
+    Optional<Rights> planning) {
   static Rights of(boolean root, Collection<Role> roles) {
     List<KeyRange> readable = new ArrayList<>();
     List<KeyRange> writable = new ArrayList<>();
@@ -26,7 +37,23 @@ record Rights(boolean root, KeyCoverage readable, KeyCoverage writable, Set<Priv
       }
       privileges.addAll(role.extension().privileges());
     }
-    return new Rights(root, KeyCoverage.of(readable), KeyCoverage.of(writable), privileges);
+    KeyCoverage written = KeyCoverage.of(writable);
+    List<KeyRange> planned = readable.stream().flatMap(range -> plannedBy(range).stream()).toList();
+    Optional<Rights> planning =
+        Optional.of(planned)
+            .filter(ranges -> !ranges.isEmpty())
+            .map(
+                ranges ->
+                    KeyCoverage.of(Stream.concat(readable.stream(), ranges.stream()).toList()))
+            .map(all -> new Rights(root, all, written, privileges, Optional.empty()));
+    return new Rights(root, KeyCoverage.of(readable), written, privileges, planning);
+  }
+
+  private static Optional<KeyRange> plannedBy(KeyRange granted) {
+    String start = new String(granted.start(), StandardCharsets.UTF_8);
+    return PlannerKeys.plannedBy(start)
+        .filter(any -> granted.equals(KeyRange.prefix(start)))
+        .map(KeyRange::prefix);
   }
 
   KeyCoverage of(AccessKind kind) {

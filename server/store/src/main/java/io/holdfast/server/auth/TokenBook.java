@@ -55,6 +55,11 @@ public final class TokenBook {
     return Optional.of(token.user);
   }
 
+  /** Ends one token, if it is known. */
+  public synchronized void end(byte[] digest) {
+    tokens.remove(ByteBuffer.wrap(digest));
+  }
+
   /** Ends all tokens of a user. */
   public synchronized void endUser(String user) {
     tokens.values().removeIf(token -> token.user.equals(user));

@@ -41,6 +41,11 @@ public record User(
     return new User(name, passwordHash, noPassword, List.copyOf(more), credentialRevision);
   }
 
+  User withRoles(List<String> other) {
+    return new User(
+        name, passwordHash, noPassword, List.copyOf(new TreeSet<>(other)), credentialRevision);
+  }
+
   User withoutRole(String role) {
     List<String> fewer = new ArrayList<>(roles);
     fewer.remove(role);

@@ -1,7 +1,8 @@
 package io.holdfast.server.crypto;
 
-import io.holdfast.formats.text.SavedText;
+import io.holdfast.api.internal.TextFile;
 import io.holdfast.server.error.StartupException;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.Collections;
@@ -68,14 +69,14 @@ public final class KeyRing {
   }
 
   private static String describe(Exception failure) {
-    return failure instanceof IOException
+    return failure instanceof IOException && !(failure instanceof CharConversionException)
         ? "cannot read the keys (" + failure + ")"
         : failure.getMessage();
   }
 
   private void read(KeySource from) throws IOException {
     Map<String, ValueKey> known = new LinkedHashMap<>();
-    List<String> lines = SavedText.of(from.read()).lines().map(String::strip).toList();
+    List<String> lines = TextFile.decode(from.read()).lines().map(String::strip).toList();
     for (int number = 1; number <= lines.size(); number++) {
       String line = lines.get(number - 1);
       if (!line.isEmpty() && !line.startsWith("#")) {

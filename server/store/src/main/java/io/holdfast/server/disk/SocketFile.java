@@ -21,10 +21,14 @@ public final class SocketFile {
 
   private static final int TYPE_MASK = 0170000;
 
+  private static final int LINUX_PATH_BYTES_MAX = 106;
+  private static final int BSD_PATH_BYTES_MAX = 102;
+
   /**
    * The JDK accepts two bytes less than {@code sun_path} has, which is shorter on macOS and BSD.
    */
-  private static final int PATH_BYTES_MAX = Platform.isLinux() ? 106 : 102;
+  private static final int PATH_BYTES_MAX =
+      Platform.isLinux() ? LINUX_PATH_BYTES_MAX : BSD_PATH_BYTES_MAX;
 
   private SocketFile() {}
 

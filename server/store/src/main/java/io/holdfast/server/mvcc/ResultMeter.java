@@ -27,4 +27,12 @@ public interface ResultMeter {
   default boolean isFull() {
     return false;
   }
+
+  /**
+   * Whether a range in key order counts the keys that it leaves out. If not, its count includes
+   * only the first of them.
+   */
+  default boolean countsRest() {
+    return true;
+  }
 }

@@ -166,7 +166,10 @@ final class StoreReader {
     walk(query.range(), collector);
     long count = collector.taken;
     if (collector.rest != null) {
-      count += tree.count(collector.rest, query.range().endOrNull(), atRevision, meter::examined);
+      count +=
+          meter.countsRest()
+              ? tree.count(collector.rest, query.range().endOrNull(), atRevision, meter::examined)
+              : 1;
     }
     return new RangeResult(collector.found, count > collector.taken, count, currentRevision);
   }
@@ -192,7 +195,8 @@ final class StoreReader {
 
     @Override
     public boolean visit(KeyVersion latest) {
-      if (taken >= limit || meter.isFull()) {
+      if ((taken >= limit || meter.isFull())
+          && (meter.countsRest() || latest.isAliveAt(atRevision))) {
         rest = latest.key;
         return false;
       }

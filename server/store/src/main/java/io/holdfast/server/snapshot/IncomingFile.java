@@ -6,7 +6,7 @@ import io.holdfast.server.error.StorageFailure;
 import io.holdfast.server.node.port.HeldPrefix;
 import io.holdfast.server.node.port.IncomingSnapshot;
 import io.holdfast.server.node.port.ReceivedSnapshot;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

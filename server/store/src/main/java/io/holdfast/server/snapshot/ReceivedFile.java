@@ -5,7 +5,7 @@ import io.holdfast.server.disk.DiskFile;
 import io.holdfast.server.error.StorageFailure;
 import io.holdfast.server.node.port.ReceivedSnapshot;
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 

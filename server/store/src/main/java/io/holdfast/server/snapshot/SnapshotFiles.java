@@ -7,7 +7,7 @@ import io.holdfast.server.node.port.IncomingSnapshot;
 import io.holdfast.server.node.port.ReceivedSnapshot;
 import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.node.port.SnapshotStore;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.holdfast.server.snapshot;
 
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.wal.MarkCodec;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /**
  * Who may see the earlier history under a prefix after it has passed to another tenant
- * (docs/adr/0092).
+ * (docs/adr/0073).
  *
  * @param revision the history up to this revision is hidden
  * @param roles the exceptions: the roles that could read the prefix before the change of tenant.

@@ -4,10 +4,13 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.WriteTxn;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -25,6 +28,13 @@ final class Ledgers {
   private final Accounts accounts;
   private final NavigableMap<Key, Ledger> unsaved = new TreeMap<>();
   private final AtomicLong totalBytes = new AtomicLong();
+
+  /** The last change of each layer, oldest first. Guarded by itself, as other threads read it. */
+  private final NavigableSet<LastChange> lastChanges =
+      new TreeSet<>(
+          Comparator.comparingLong(LastChange::revision).thenComparing(LastChange::layer));
+
+  private record LastChange(long revision, Key layer) {}
 
   Ledgers(
       UndoTable table,
@@ -46,6 +56,15 @@ final class Ledgers {
   /** Returns the total size of all entries. Callable from any thread. */
   long totalBytes() {
     return totalBytes.get();
+  }
+
+  /** Returns the layers that have changed at or after a revision. Callable from any thread. */
+  List<Key> changedSince(long revision) {
+    synchronized (lastChanges) {
+      return lastChanges.tailSet(new LastChange(revision, UndoTable.NO_NAME)).stream()
+          .map(LastChange::layer)
+          .toList();
+    }
   }
 
   /**
@@ -104,6 +123,9 @@ final class Ledgers {
     unindex(ledger);
     accounts.remove(ledger);
     byLayer.remove(ledger.layer);
+    synchronized (lastChanges) {
+      lastChanges.remove(new LastChange(ledger.lastChange, ledger.layer));
+    }
     unsaved.remove(ledger.layer);
     if (hasLayers(application)) {
       return;
@@ -210,12 +232,22 @@ final class Ledgers {
 
   /** Records that a revision has changed or deleted a value in the layer. */
   void changed(Ledger ledger, long revision, boolean deletes) {
-    ledger.lastChange = revision;
+    if (ledger.lastChange != revision) {
+      setLastChange(ledger, revision);
+    }
     if (deletes) {
       ledger.mayBeEmpty = true;
       ledger.account.possiblyEmpty.add(ledger);
     }
     markUnsaved(ledger);
+  }
+
+  private void setLastChange(Ledger ledger, long revision) {
+    synchronized (lastChanges) {
+      lastChanges.remove(new LastChange(ledger.lastChange, ledger.layer));
+      lastChanges.add(new LastChange(revision, ledger.layer));
+    }
+    ledger.lastChange = revision;
   }
 
   /** Records the first and the last revision that a layer's newest undo log entry covers. */
@@ -251,6 +283,7 @@ final class Ledgers {
 
   private void add(Ledger ledger) {
     byLayer.put(ledger.layer, ledger);
+    setLastChange(ledger, ledger.lastChange);
     accounts.add(ledger);
     index(ledger);
     charge(ledger, ledger.bytes);

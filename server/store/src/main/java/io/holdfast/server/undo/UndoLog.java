@@ -104,6 +104,14 @@ public final class UndoLog {
   }
 
   /**
+   * Returns the layers whose values have changed at or after a revision, without looking at the
+   * others. Callable from any thread.
+   */
+  public List<Key> layersChangedSince(long revision) {
+    return ledgers.changedSince(revision);
+  }
+
+  /**
    * Starts recording history, and discards any existing records. Those have gaps, because they can
    * only come from a backup restored by an earlier release that did not record history.
    */

@@ -211,20 +211,6 @@ public final class UndoTable {
         });
   }
 
-  /** The layers whose values have changed at or after a revision. */
-  public List<Key> layersChangedSince(long revision) {
-    List<Key> layers = new ArrayList<>();
-    forEach(
-        LEDGER,
-        NO_NAME,
-        (layer, record) -> {
-          if (Ledger.decode(layer, record).lastChange >= revision) {
-            layers.add(layer);
-          }
-        });
-    return layers;
-  }
-
   /**
    * Returns the revision up to which a layer's history is hidden from a caller because the layer
    * has passed to another tenant, or 0.

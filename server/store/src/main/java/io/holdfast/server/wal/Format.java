@@ -1,6 +1,6 @@
 package io.holdfast.server.wal;
 
-import io.holdfast.server.raft.EntryType;
+import io.holdfast.server.raft.log.EntryType;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;

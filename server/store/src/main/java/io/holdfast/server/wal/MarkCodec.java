@@ -1,6 +1,6 @@
 package io.holdfast.server.wal;
 
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import java.nio.ByteBuffer;
 import java.util.SortedSet;

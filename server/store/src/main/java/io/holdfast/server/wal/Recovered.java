@@ -1,8 +1,8 @@
 package io.holdfast.server.wal;
 
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.HardState;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.holdfast.server.wal;
 
 import io.holdfast.server.disk.DiskFile;
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.HardState;
+import io.holdfast.server.raft.log.Entry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;

@@ -13,6 +13,7 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.auth.RoleContent;
 import io.holdfast.server.auth.RoleExtension;
 import io.holdfast.server.auth.Token;
 import io.holdfast.server.error.EtcdError;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the state machine allows whom: the answer that counts, whatever was checked before. */
 @Tag("unit")
 class AuthApplierTest {
+  private static final RoleContent NO_CONTENT = RoleContent.of(List.of(), List.of(), Set.of());
   private static final String ALICE = "alice";
 
   @TempDir Path directory;
@@ -177,6 +179,8 @@ class AuthApplierTest {
             new Command.ExtendedRoleAdd("more", RoleExtension.NONE),
             new Command.RoleInclusion("own", "more", true),
             new Command.RolePrivileges("own", Set.of(Privilege.SNAPSHOT), true),
+            new Command.RoleUpdate("own", NO_CONTENT, NO_CONTENT),
+            new Command.UserRolesUpdate(ALICE, List.of("own"), List.of("root")),
             new Command.Compact(2, false),
             new Command.SetAlarm(new Alarm(AlarmType.NO_SPACE, 7), true),
             new Command.SetDowngrade(Optional.of("3.5.0")),
@@ -310,6 +314,16 @@ class AuthApplierTest {
             new Command.RoleInclusion("r", "a", true),
             new Command.RoleInclusion("r", "a", false),
             new Command.RolePrivileges("r", Set.of(Privilege.values()), true),
+            new Command.RoleUpdate(
+                "r",
+                NO_CONTENT,
+                RoleContent.of(
+                    List.of(
+                        new Permission(KeyRange.all(), AccessKind.WRITE),
+                        new Permission(single("k"), AccessKind.READ)),
+                    List.of("a", "b"),
+                    Set.of(Privilege.HASH))),
+            new Command.UserRolesUpdate("a", List.of("r"), List.of("s", "t")),
             new Command.RolePrivileges("r", Set.of(), false))) {
       assertEquals(command, codec.decode(codec.encode(9, root(), command)));
     }

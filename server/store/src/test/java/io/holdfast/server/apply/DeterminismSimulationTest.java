@@ -10,7 +10,7 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.Meters;
 import io.holdfast.server.mvcc.RangeQuery;
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import io.holdfast.server.seed.SeedSource;
 import java.nio.file.Files;
 import java.nio.file.Path;

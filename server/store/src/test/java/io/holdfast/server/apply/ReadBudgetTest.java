@@ -195,7 +195,7 @@ class ReadBudgetTest {
       state.run(Command.Put.of(Key.of("large" + i), value));
     }
     KeyRange large = KeyRange.prefix("large");
-    List<io.holdfast.server.raft.Entry> batch = new ArrayList<>();
+    List<io.holdfast.server.raft.log.Entry> batch = new ArrayList<>();
     List<CompletableFuture<CommandResult>> answers = new ArrayList<>();
     List<Integer> givenBefore = new ArrayList<>();
     for (int i = 0; i < 6; i++) {

@@ -12,7 +12,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.Meters;
 import io.holdfast.server.mvcc.RangeQuery;
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -10,6 +10,7 @@ import io.holdfast.server.backend.Backend;
 import io.holdfast.server.backend.BackendOptions;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -260,6 +261,41 @@ class AuthStoreTest {
     again.load(backend.bucket(AuthStore.BUCKET));
     assertEquals(store.state().users(), again.state().users());
     assertEquals(store.state().roles(), again.state().roles());
+  }
+
+  @Test
+  void aRevocationIsStoredUntilAnHourAfterItsTokenExpires() {
+    enable();
+    long revision = store.state().revision();
+    store.revoke(new IssuedToken("early", "root", 1_000), 0);
+    store.revoke(new IssuedToken("late", "root", 1_001), 0);
+    store.addRole("any");
+    store.setTenant(new Tenant("any", Key.of("any/"), "any", new TenantQuotas(0, 0, 0, 0, 0), 0));
+    assertTrue(store.state().revoked().contains("early"));
+
+    store.revoke(new IssuedToken("last", "root", 0), 1_001 + RevokedTokens.MARGIN_MILLIS);
+
+    assertEquals(revision + 1, store.state().revision());
+    for (AuthState state :
+        List.of(store.state(), new AuthStore(backend.bucket(AuthStore.BUCKET)).state())) {
+      Caller.SignedIn root = new Caller.SignedIn("root", state.revision());
+      assertTrue(state.isStill(root.withTokenId("early")));
+      assertFalse(state.isStill(root.withTokenId("late")));
+      refused(EtcdError.INVALID_AUTH_TOKEN, () -> state.checkRoot(root.withTokenId("last")));
+    }
+  }
+
+  @Test
+  void oneUsersRevocationsLeaveRoomForThoseOfOthers() {
+    for (int i = 0; i < RevokedTokens.PER_USER_MAX; i++) {
+      store.revoke(new IssuedToken("token" + i, "ann", 0), 0);
+    }
+    IssuedToken further = new IssuedToken("further", "ann", 0);
+    refused(EtcdError.TOO_MANY_REQUESTS, () -> store.revoke(further, 0));
+    store.revoke(new IssuedToken("token0", "ann", 0), 0);
+    store.revoke(new IssuedToken("other", "bob", 0), 0);
+    store.revoke(further, RevokedTokens.MARGIN_MILLIS + 1);
+    assertTrue(store.state().revoked().contains("further"));
   }
 
   private void enable() {

@@ -2,6 +2,7 @@ package io.holdfast.server.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,6 +155,77 @@ class RoleExtensionTest {
         List.of(
             new Permission(key("a"), AccessKind.WRITE), new Permission(key("b"), AccessKind.READ)),
         store.state().flattened("role1").permissions());
+  }
+
+  @Test
+  void anUpdateThatIsRefusedChangesNothing() {
+    chain(2);
+    grant("role2", "a", AccessKind.READ);
+    RoleContent before = content("role2");
+    AuthState state = store.state();
+    Map.of(
+            "role1", EtcdError.ROLE_INCLUDES_ITSELF,
+            "none", EtcdError.ROLE_NAME_NOT_FOUND,
+            "root", EtcdError.INVALID_AUTH_MANAGEMENT)
+        .forEach(
+            (included, error) -> {
+              RoleContent after =
+                  RoleContent.of(List.of(), List.of(included), Set.of(Privilege.AUDIT));
+              refused(error, () -> store.updateRole("role2", before, after));
+            });
+    refused(
+        EtcdError.ACCESS_CONFLICT, () -> store.updateRole("role2", content("role1"), permitting()));
+    Permission empty = new Permission(KeyRange.of(new byte[] {2}, new byte[] {1}), AccessKind.READ);
+    refused(
+        EtcdError.INVALID_AUTH_MANAGEMENT,
+        () -> store.updateRole("role2", before, permitting(empty)));
+    assertSame(state, store.state());
+    assertEquals(state.roles(), new AuthStore(backend.bucket(AuthStore.BUCKET)).state().roles());
+  }
+
+  @Test
+  void anUpdateAddsUpPermissionsAndCanBeRepeated() {
+    store.addRole("guest", new RoleExtension(List.of(), Set.of(Privilege.HASH), true));
+    RoleContent before = content("guest");
+    RoleContent after =
+        permitting(
+            new Permission(key("a"), AccessKind.READ), new Permission(key("a"), AccessKind.WRITE));
+    long revision = store.state().revision();
+    store.updateRole("guest", before, after);
+    store.updateRole("guest", before, after);
+    assertEquals(revision + 1, store.state().revision());
+    assertEquals(
+        new Role(
+            "guest",
+            List.of(new Permission(key("a"), AccessKind.READ_WRITE)),
+            new RoleExtension(List.of(), Set.of(), true)),
+        new AuthStore(backend.bucket(AuthStore.BUCKET)).state().role("guest"));
+  }
+
+  @Test
+  void aUsersRolesChangeTogether() {
+    chain(2);
+    store.grantRole("alice", "role1");
+    List<String> held = List.of("role1");
+    refused(
+        EtcdError.ROLE_NAME_NOT_FOUND,
+        () -> store.updateRolesOf("alice", held, List.of("role2", "none")));
+    refused(EtcdError.ACCESS_CONFLICT, () -> store.updateRolesOf("alice", List.of(), List.of()));
+    refused(
+        EtcdError.INVALID_AUTH_MANAGEMENT,
+        () -> store.updateRolesOf("root", List.of("root"), held));
+    assertEquals(held, store.state().user("alice").roles());
+    store.updateRolesOf("alice", held, List.of("root", "role2"));
+    store.updateRolesOf("alice", held, List.of("root", "role2"));
+    assertEquals(List.of("role2", "root"), store.state().user("alice").roles());
+  }
+
+  private RoleContent content(String role) {
+    return RoleContent.of(store.state().role(role));
+  }
+
+  private static RoleContent permitting(Permission... permissions) {
+    return RoleContent.of(List.of(permissions), List.of(), Set.of());
   }
 
   /** Adds role1 to roleN, each of which includes the next. */

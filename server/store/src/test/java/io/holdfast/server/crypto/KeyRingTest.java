@@ -50,6 +50,14 @@ class KeyRingTest {
   }
 
   @Test
+  void anotherEncodingIsRefusedWithItsLine() {
+    byte[] file = (BASE64 + "\n# für 2027\n").getBytes(StandardCharsets.ISO_8859_1);
+    String refusal =
+        assertThrows(StartupException.class, () -> KeyRing.open(() -> file)).getMessage();
+    assertTrue(refusal.endsWith(": not UTF-8 at line 2; save it as UTF-8"), refusal);
+  }
+
+  @Test
   void aCommandGivesKeysAndItsFailureIsNamed() {
     assertTrue(KeyRing.open(new KeySource.KeyCommand("echo " + BASE64)).first().isPresent());
     StartupException refusal =

@@ -69,6 +69,39 @@ class MvccStoreTest {
   }
 
   @Test
+  void aPageLooksOnlyAsFarAsTheNextLivingKey() {
+    for (int number = 1000; number < 3000; number++) {
+      put("key" + number, "");
+    }
+    delete("key1002");
+    long whole = delete("key2999");
+    int[] examined = {0};
+    ResultMeter page =
+        new ResultMeter() {
+          @Override
+          public void add(long bytes) {}
+
+          @Override
+          public void examined(int keys) {
+            examined[0] += keys;
+          }
+
+          @Override
+          public boolean countsRest() {
+            return false;
+          }
+        };
+    RangeResult first = store.range(RangeQuery.builder(KeyRange.all()).limit(2).build(), page);
+    assertEquals(2, first.keyValues().size());
+    assertTrue(first.more());
+    assertEquals(3, examined[0]);
+
+    RangeQuery.Builder last = RangeQuery.builder(KeyRange.fromKey(bytes("key2997"))).limit(2);
+    assertFalse(store.range(last.build(), page).more());
+    assertTrue(store.range(last.revision(whole - 1).build(), page).more());
+  }
+
+  @Test
   void theVersionBeforeATransactionIgnoresItsOwnWrites() {
     Key key = Key.of("a");
     long revision = put("a", "old", 7);

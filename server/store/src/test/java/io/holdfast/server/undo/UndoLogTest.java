@@ -53,6 +53,21 @@ class UndoLogTest {
 
   private record Version(String value, long modRevision) {}
 
+  @Test
+  void theChangedLayersAreKnownAlsoAfterARestart() {
+    try (Fixture one = new Fixture("changed")) {
+      one.write("config/mail/a=1", PROD + "a=1");
+      long since = one.write("config/shop/a=1");
+      one.write("config/mail/a=2");
+      one.write(PROD + "a=1");
+      List<Key> expected = List.of(Key.of("config/shop/"), Key.of("config/mail/"));
+      assertEquals(expected, one.log.layersChangedSince(since));
+      one.reload();
+      assertEquals(expected, one.log.layersChangedSince(since));
+      assertEquals(3, one.log.layersChangedSince(0).size());
+    }
+  }
+
   /** A store with its undo log. A write without a value deletes a prefix. */
   private final class Fixture implements AutoCloseable {
     final SealedValues seal = new SealedValues(ring(FIRST_KEY + "\n" + SECOND_KEY));

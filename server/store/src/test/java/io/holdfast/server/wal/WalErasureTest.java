@@ -3,10 +3,10 @@ package io.holdfast.server.wal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.HardState;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

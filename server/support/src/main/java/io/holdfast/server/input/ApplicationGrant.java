@@ -2,11 +2,12 @@ package io.holdfast.server.input;
 
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.shared.internal.CoordinationKeys;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.schema.SchemaKey;
+import io.holdfast.server.reserved.PlannerKeys;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +34,7 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
   public enum Kind {
     INSTANCE,
     COORDINATOR,
+    PLANNER,
     VIEWER,
     EDITOR,
     APPROVER,
@@ -48,7 +50,7 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
                   new IllegalArgumentException(
                       "invalid kind of access: "
                           + name
-                          + "; use instance, coordinator, viewer, editor, approver or owner"));
+                          + "; use instance, coordinator, planner, viewer, editor, approver or owner"));
     }
   }
 
@@ -99,6 +101,13 @@ public record ApplicationGrant(Kind kind, String root, String application, List<
         all.put(keys.services(profile) + "/", Permission.Kind.READ);
         all.put(keys.instances(profile), Permission.Kind.READ_WRITE);
       }
+      return all;
+    }
+    if (kind == Kind.PLANNER) {
+      new ApplicationGrant(
+              Kind.VIEWER, root, application, profiles.isEmpty() ? List.of(ALL) : profiles)
+          .permissions()
+          .forEach((prefix, read) -> all.put(PlannerKeys.prefixFor(prefix), read));
       return all;
     }
     ApplicationKeys own = new ApplicationKeys(root, application);

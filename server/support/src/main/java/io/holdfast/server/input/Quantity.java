@@ -1,5 +1,6 @@
 package io.holdfast.server.input;
 
+import io.holdfast.driver.shared.internal.DurationText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,16 +25,10 @@ public final class Quantity {
    * @throws IllegalArgumentException if it is invalid; the message shows the expected syntax
    */
   public static Duration time(String text) {
-    String upper = text.toUpperCase(Locale.ROOT);
-    try {
-      Duration time = Duration.parse((upper.endsWith("D") ? "P" : "PT") + upper);
-      if (!time.isNegative()) {
-        return time;
-      }
-    } catch (DateTimeException none) {
-      // Fall through to the IllegalArgumentException that a negative duration also gets.
-    }
-    throw new IllegalArgumentException(text + " is not a valid duration; use 30m, 1h or 7d");
+    return DurationText.parse(text)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(text + " is not a valid duration; use 30m, 1h or 7d"));
   }
 
   /**
@@ -53,16 +48,12 @@ public final class Quantity {
       Instant moment =
           DATE.matcher(text).lookingAt()
               ? OffsetDateTime.parse(text).toInstant()
-              : before(now, time(text));
+              : now.minus(time(text));
       return moment.isBefore(Instant.EPOCH) ? Instant.EPOCH : moment;
     } catch (DateTimeException | IllegalArgumentException none) {
       throw new IllegalArgumentException(
           text + " is not a valid time; use 30m, 1h, 7d or 2026-03-01T12:00:00Z", none);
     }
-  }
-
-  private static Instant before(Instant now, Duration span) {
-    return span.toSeconds() > now.getEpochSecond() ? Instant.EPOCH : now.minus(span);
   }
 
   /**

@@ -62,20 +62,14 @@ public record Webhook(
           RESTART_FAILED,
           RESTORE_FAILED);
 
-  private static final List<String> DEFAULT_EVENTS =
-      List.of(CHANGED, APPROVAL, COMPLETED, ROLLED_BACK);
   private static final String SECRET_PREFIX = "whsec_";
   private static final int SECRET_BYTES = 32;
   private static final int PORT_MAX = 65_535;
   private static final String SET_AT = "set-at-revision";
-  private static final String FORMAT = "1";
+  private static final String FORMAT = "2";
 
-  /**
-   * The stored format version of a webhook that uses profiles, a text format or newer events.
-   * Releases below feature level 10 would silently ignore those settings. They do not know this
-   * version, so they cannot read such a webhook at all.
-   */
-  private static final String FORMAT_OF_LEVEL_10 = "2";
+  /** The formats that are read. Format 1 has no profiles and no text format. */
+  private static final List<String> FORMATS = List.of("1", FORMAT);
 
   /** The markup of a message's text. */
   public enum TextFormat {
@@ -145,23 +139,16 @@ public record Webhook(
     return event.equals(RESTART_FAILED) || event.equals(RESTORE_FAILED);
   }
 
-  /** Returns whether this webhook requires all members to support feature level 10. */
-  public boolean needsLevel10() {
-    return !profiles.isEmpty() || textFormat.isPresent() || !DEFAULT_EVENTS.containsAll(events);
-  }
-
   public String encode() {
     Map<String, String> fields = new TreeMap<>();
-    fields.put("format", needsLevel10() ? FORMAT_OF_LEVEL_10 : FORMAT);
+    fields.put("format", FORMAT);
     fields.put("url", url.toString());
     fields.put("secret", secret);
     fields.put("target", target);
     fields.put("events", String.join(",", events));
     fields.put("console", console.toString());
-    if (needsLevel10()) {
-      fields.put("profiles", String.join(",", profiles));
-      fields.put("text-format", textFormat.map(Enum::name).orElse(""));
-    }
+    fields.put("profiles", String.join(",", profiles));
+    fields.put("text-format", textFormat.map(Enum::name).orElse(""));
     return Writers.properties(fields);
   }
 
@@ -175,16 +162,14 @@ public record Webhook(
 
   /** Returns the revision at which a stored webhook was set; 0 if it does not say. */
   public static long setAt(String text) {
-    return read(
-            text, List.of(FORMAT, FORMAT_OF_LEVEL_10), field -> Long.parseLong(field.apply(SET_AT)))
-        .orElse(0L);
+    return read(text, FORMATS, field -> Long.parseLong(field.apply(SET_AT))).orElse(0L);
   }
 
   /** Decodes a stored webhook; empty if it is in another format. */
   public static Optional<Webhook> decode(String text) {
     return read(
         text,
-        List.of(FORMAT, FORMAT_OF_LEVEL_10),
+        FORMATS,
         field ->
             new Webhook(
                 parseUrl(field.apply("url")),

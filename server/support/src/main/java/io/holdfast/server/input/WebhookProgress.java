@@ -25,8 +25,7 @@ public record WebhookProgress(
   private static final Pattern RETRY = Pattern.compile("(\\d+) (\\w+) (\\d+) (\\d+) (\\d+)");
 
   /**
-   * The state left by failed deliveries. These fields are written from feature level 10 on, and the
-   * command line of an earlier release ignores them.
+   * The state left by failed deliveries. A stored position has these fields only after a failure.
    *
    * @param waiting the pending retries, in the order of the messages
    * @param pausedUntilMillis until when the receiver gets no request

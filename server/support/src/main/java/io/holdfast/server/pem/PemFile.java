@@ -1,7 +1,7 @@
 package io.holdfast.server.pem;
 
+import io.holdfast.api.internal.TextFile;
 import io.holdfast.driver.internal.credential.PemBlock;
-import io.holdfast.formats.text.SavedText;
 import io.holdfast.server.error.StartupException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -207,7 +207,7 @@ public final class PemFile {
     if (isBinary()) {
       return unusable("expected PEM, but it is binary (DER or PKCS #12); convert it with openssl");
     }
-    if (SavedText.ofAscii(bytes()).strip().startsWith(ENCODED_TWICE)) {
+    if (TextFile.ascii(bytes()).strip().startsWith(ENCODED_TWICE)) {
       return unusable(
           "it is base64-encoded PEM, as in a Kubernetes secret; decode it with base64 -d");
     }
@@ -236,11 +236,11 @@ public final class PemFile {
   }
 
   private List<PemBlock> blocks() {
-    String text = SavedText.ofAscii(bytes());
+    String text = TextFile.ascii(bytes());
     List<PemBlock> blocks = PemBlock.findAll(text);
     for (PemBlock block : blocks) {
       if (!block.complete() || !isWellFormed(block)) {
-        long line = SavedText.lineBehind(text.substring(0, block.offset()));
+        long line = TextFile.lastLine(text.substring(0, block.offset()));
         throw unusable("the PEM block at line " + line + " is corrupt or truncated");
       }
     }

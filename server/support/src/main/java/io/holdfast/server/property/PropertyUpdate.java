@@ -1,13 +1,15 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.property;
 
 import io.holdfast.api.holdfastpb.EffectiveProperty;
 import io.holdfast.api.holdfastpb.PropertiesResponse;
 import io.holdfast.api.holdfastpb.PropertySource;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
+import io.holdfast.formats.keys.Literals;
 import io.holdfast.formats.keys.PropertyName;
+import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.rest.http.Problem;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /**
  * Computes the writes to one layer that set, remove or copy effective properties. Each object is
@@ -25,16 +26,24 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 public final class PropertyUpdate {
   private static final long WRITE_BYTES = 400;
 
-  /** The write of one key. Null fields are left out. */
-  @Schema(name = "PropertyWrite")
+  private static final String TEXT = "text/plain; charset=utf-8";
+
+  /**
+   * The write of one key.
+   *
+   * @param action {@code set}, {@code remove} or {@code copy}
+   * @param value the value to copy, or null
+   * @param source the key that it comes from, or null
+   * @param hiddenBy the higher layer that sets the property, or null
+   */
   public record Write(
       String key,
       String property,
-      @Schema(enumeration = {"set", "remove", "copy"}) String action,
+      String action,
       boolean secret,
-      @Schema(description = "The value to copy.") String value,
-      @Schema(description = "The key that it comes from.") String source,
-      @Schema(description = "The higher layer that sets the property.") String hiddenBy) {}
+      String value,
+      String source,
+      String hiddenBy) {}
 
   private final PropertiesResponse target;
   private final PropertiesResponse source;
@@ -50,7 +59,7 @@ public final class PropertyUpdate {
    * @param layer the prefix of the layer to write to, one of those that {@code target} lists
    * @param source the effective properties from which copied values are taken
    */
-  PropertyUpdate(PropertiesResponse target, String layer, PropertiesResponse source) {
+  public PropertyUpdate(PropertiesResponse target, String layer, PropertiesResponse source) {
     this.target = target;
     this.layer = layer;
     this.source = source;
@@ -79,10 +88,52 @@ public final class PropertyUpdate {
   }
 
   /**
+   * Returns the property that a user means by a name in any spelling, or by the path of a key, such
+   * as {@code db/host}. For the name of a list, returns its elements in their order.
+   */
+  public static List<EffectiveProperty> named(String name, PropertiesResponse table) {
+    PropertyUpdate index = new PropertyUpdate(table, table.getLayers(0), table);
+    return Stream.concat(Stream.of(name), PropertyName.of(name).stream())
+        .map(index::withElements)
+        .filter(found -> !found.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  private List<EffectiveProperty> withElements(String name) {
+    String start = dialect.visible(name) + "[";
+    List<EffectiveProperty> elements =
+        target.getPropertiesList().stream()
+            .filter(one -> one.hasSource() && isElement(one.getName()))
+            .filter(one -> dialect.visible(one.getName()).startsWith(start))
+            // A shorter index comes first, so that [10] follows [9].
+            .sorted(
+                Comparator.comparingInt(
+                    one -> dialect.visible(one.getName()).indexOf(']', start.length())))
+            .toList();
+    return Stream.concat(find(name), elements.stream()).toList();
+  }
+
+  /**
+   * Returns the content type with which applications read a text as it is meant. The key keeps its
+   * {@code present} type, unless they would then expand a literal value or drop a final line break.
+   */
+  public static Optional<String> contentType(
+      String text, boolean literal, Optional<String> present) {
+    if (literal && Literals.isExpanded(text)) {
+      return Optional.of(StoredValue.LITERAL);
+    } else if (text.startsWith("\ufeff") || text.endsWith("\n") || text.endsWith("\r")) {
+      return Optional.of(StoredValue.VERBATIM);
+    }
+    return present.map(
+        type -> type.equals(StoredValue.LITERAL) && Literals.isExpanded(text) ? TEXT : type);
+  }
+
+  /**
    * Returns the writes that set and remove properties. A layer overrides a list as a whole, so
    * adding a key for one list element also copies the other elements into the layer.
    */
-  List<Write> editing(List<String> set, List<String> removed) {
+  public List<Write> editing(List<String> set, List<String> removed) {
     set.forEach(name -> add(keyOf(name, pathOf(name)), name, "set", Optional.empty()));
     removed.forEach(this::remove);
     Set<String> edited =
@@ -113,11 +164,10 @@ public final class PropertyUpdate {
    * Returns the writes that give the target the source's values for these names, or remove those
    * that the source lacks.
    */
-  List<Write> copying(List<String> names) {
+  public List<Write> copying(List<String> names) {
     if (source.getUnreadableLayersCount() > 0) {
-      throw new Problem(
-          403,
-          "permission-denied",
+      throw new RefusedUpdate(
+          RefusedUpdate.Reason.UNREADABLE_SOURCE,
           "The values to copy are not known",
           "You need read permission on " + source.getUnreadableLayers(0) + ".");
     }
@@ -130,7 +180,7 @@ public final class PropertyUpdate {
   }
 
   private void replace(List<EffectiveProperty> before, List<EffectiveProperty> after) {
-    Map<String, List<String>> values = values(after);
+    Map<String, List<Text>> values = values(after);
     if (values.equals(values(before))) {
       return;
     }
@@ -144,9 +194,8 @@ public final class PropertyUpdate {
         // Fail if the property would remain set: deleting keys of this layer removes neither an
         // entry of a document nor a value from another layer.
         if (one.getLayer().equals(layer) ? one.getInDocument() && indexed : after.isEmpty()) {
-          throw new Problem(
-              409,
-              "still-set",
+          throw new RefusedUpdate(
+              RefusedUpdate.Reason.STILL_SET,
               name + " cannot be copied",
               one.getKey() + " would still set it. Remove it there first.");
         }
@@ -184,7 +233,10 @@ public final class PropertyUpdate {
     Write other = writes.put(key, write);
     if (other != null
         && (original.isEmpty() ? !other.equals(write) : !write.value.equals(other.value))) {
-      throw Problem.badRequest("invalid-body", "Two edits change " + key + ". Leave one out.");
+      throw new RefusedUpdate(
+          RefusedUpdate.Reason.CONTRADICTORY,
+          "The edits contradict each other",
+          "Two edits change " + key + ". Leave one out.");
     }
   }
 
@@ -233,12 +285,19 @@ public final class PropertyUpdate {
         .collect(Collectors.groupingBy(one -> groupOf(one.getName(), target)));
   }
 
-  private Map<String, List<String>> values(List<EffectiveProperty> group) {
+  /** A literal differs from the reference that has the same characters. */
+  private record Text(String value, boolean literal) {
+    static Text of(EffectiveProperty property) {
+      return new Text(property.getSource().getValue(), property.getSource().getLiteral());
+    }
+  }
+
+  private Map<String, List<Text>> values(List<EffectiveProperty> group) {
     return group.stream()
         .collect(
             Collectors.groupingBy(
                 one -> dialect.visible(one.getName()),
-                Collectors.mapping(one -> one.getSource().getValue(), Collectors.toList())));
+                Collectors.mapping(Text::of, Collectors.toList())));
   }
 
   private static boolean isElement(String name) {

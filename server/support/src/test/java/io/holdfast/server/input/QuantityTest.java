@@ -38,6 +38,7 @@ class QuantityTest {
     assertEquals(Duration.ofSeconds(90), Quantity.time("90s"));
     assertEquals(Duration.ofMinutes(90), Quantity.time("1h30M"));
     assertEquals(Duration.ofDays(7), Quantity.time("7d"));
+    assertEquals(Duration.ofMillis(500), Quantity.time("500ms"));
   }
 
   @ParameterizedTest

@@ -1,7 +1,7 @@
 package io.holdfast.adapters.internal;
 
 import io.holdfast.driver.discovery.ServiceInstance;
-import io.holdfast.driver.shared.internal.GoDuration;
+import io.holdfast.driver.shared.internal.DurationText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
@@ -67,7 +67,7 @@ public record RegistrationSettings(
   }
 
   private static Duration parseDelay(String text) {
-    return GoDuration.parse(text)
+    return DurationText.parse(text)
         .orElseThrow(() -> invalid("shutdown-delay", "a duration with a unit, such as 5s"));
   }
 

@@ -40,7 +40,7 @@ public final class SelfRegistration {
       stopped = true;
       LOG.log(
           System.Logger.Level.INFO,
-          "this instance is not registered, because holdfast.config.in-dev-mode is read-only");
+          "this instance is not registered, because this is dev mode and holdfast.config.in-dev-mode is read-only");
     }
   }
 

@@ -35,6 +35,8 @@ final class FlagsAutoConfiguration {
   @Lazy
   @ConditionalOnMissingBean(HoldfastProvider.class)
   Source holdfastFlagDefinitions(@LiveValue("${flagd:}") Live<FlagdDocument> document) {
+    // Without a listener, one evaluation by startup code would hold all flags back until a restart.
+    document.onChange(definitions -> {});
     return new Source(document);
   }
 

@@ -23,7 +23,8 @@ public interface Adapter {
 
   /**
    * Converts and validates the candidate values for each affected field or bean, without changing
-   * anything. Rejections are added to {@code round}.
+   * anything. Rejections and required restarts are added to {@code round}. A change can be prepared
+   * several times, with fewer properties each time.
    *
    * @return the action that makes the candidate visible to lookups
    */

@@ -3,8 +3,10 @@ package io.holdfast.config.core.apply;
 import io.holdfast.config.core.status.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -14,8 +16,9 @@ import java.util.stream.Collectors;
 
 /**
  * Applies configuration changes to an application. It validates the new values, keeps the previous
- * value of each rejected property, <em>publishes</em> the rest to lookups, <em>commits</em> them to
- * the targets (fields, setters and beans), and reports the outcome.
+ * value of each property that is rejected or needs a restart, <em>publishes</em> the rest to
+ * lookups, <em>commits</em> them to the targets (fields, setters and beans), and reports the
+ * outcome.
  *
  * <p>One thread at a time calls {@link #apply}. It releases this object's lock during a commit, so
  * that another thread can publish later changes while a setter is slow.
@@ -61,6 +64,15 @@ public final class ChangeLoop {
    */
   private List<Rejection> awaitingUndo = List.of();
 
+  /** The properties that are held back until a restart, each with the code that needs it. */
+  private Map<String, Set<String>> restarts = Map.of();
+
+  /** The required restarts that only the last commit has revealed, and that are not undone yet. */
+  private final Map<String, Set<String>> lateRestarts = new HashMap<>();
+
+  /** The values that the stores had when the last change was concluded. */
+  private Snapshots concluded;
+
   private boolean needsValidation;
   private boolean needsCommit;
   private volatile boolean committing;
@@ -88,6 +100,7 @@ public final class ChangeLoop {
     fallback = first;
     baseline = first;
     origin = first;
+    concluded = first;
   }
 
   /** Notes that the stores have new values. Does not block. */
@@ -109,7 +122,7 @@ public final class ChangeLoop {
 
   /**
    * Applies the stores' latest values to the application, and passes the result to {@code report}.
-   * A property whose new value is rejected keeps its previous value.
+   * A property whose new value is rejected or needs a restart keeps its previous value.
    */
   public void apply(Consumer<Result> report) {
     adapter.inContext(
@@ -127,6 +140,8 @@ public final class ChangeLoop {
   private synchronized Snapshots begin() {
     baseline = committed;
     origin = committed;
+    // Code that seemed to read a property only once may have read it again since.
+    needsValidation |= !restarts.isEmpty();
     if (!standing.isEmpty()) {
       retry(offered, one -> one.inputs().mayAcceptNow());
     }
@@ -144,9 +159,11 @@ public final class ChangeLoop {
     // more properties to their previous values.
     while (needsValidation) {
       Set<String> held = unitsOf(standing);
-      Snapshots candidate = offered.keeping(held, fallback);
-      Round round = new Round(held);
-      Runnable publication = adapter.prepare(published, candidate, round);
+      Proposal proposal =
+          new Proposal(
+              adapter, published, offered.keeping(held, fallback), held, lateRestarts, baseline);
+      Snapshots candidate = proposal.candidate;
+      Round round = proposal.round;
       repeatRefusals(candidate, round);
       if (round.isFinal()) {
         // A rejection can be caused by a combination of values: a bean may reject the previous
@@ -160,7 +177,9 @@ public final class ChangeLoop {
       boolean settled = round.isFinal() && !returnToOrigin(candidate, round);
       standing.addAll(round.rejections);
       if (settled) {
-        publication.run();
+        proposal.publication.run();
+        restarts = proposal.restarts();
+        lateRestarts.clear();
         awaitingUndo = List.of();
         published = candidate;
         fallback = candidate;
@@ -261,6 +280,7 @@ public final class ChangeLoop {
     private Optional<Adapter.Commit> commit = Optional.empty();
     private Snapshots stored;
     private List<Rejection> rejected;
+    private Map<String, Set<String>> deferred;
     private Round round;
     private boolean followsRefusal;
 
@@ -283,6 +303,7 @@ public final class ChangeLoop {
         publishWhatIsValid();
         stored = offered;
         rejected = new ArrayList<>(standing);
+        deferred = restarts;
         round = new Round(unitsOf(standing));
         if (needsCommit) {
           commit = Optional.of(adapter.takeCommit(committed, published));
@@ -307,8 +328,9 @@ public final class ChangeLoop {
             returnToOrigin(committed, round);
           }
         }
+        boolean needsRestart = takeLateRestarts();
         if (round.isFinal() && !returnToOrigin(committed, round)) {
-          return false;
+          return needsRestart;
         }
         awaitingUndo = List.copyOf(round.rejections);
         Set<String> refused = unitsOf(round.rejections);
@@ -323,7 +345,7 @@ public final class ChangeLoop {
             .forEach(standing::add);
         fallback = fallback.keeping(refused, baseline);
         if (latest.get() != stored) {
-          baseline = committed.keeping(refused, baseline);
+          baseline = committed.keeping(refused, baseline).keeping(lateRestarts.keySet(), baseline);
         }
         // Reset the last seen store values to those that this update began with. The next
         // validation then treats any values that arrived during the update as new. They may already
@@ -332,6 +354,20 @@ public final class ChangeLoop {
         needsValidation = true;
         return true;
       }
+    }
+
+    /** Returns whether the commit has changed a property that turns out to need a restart. */
+    private boolean takeLateRestarts() {
+      if (round.restarts.isEmpty()) {
+        return false;
+      }
+      round
+          .restarts
+          .keySet()
+          .retainAll(baseline.changedIn(committed).stream().map(Rejection::unit).toList());
+      lateRestarts.putAll(round.restarts);
+      needsValidation |= !round.restarts.isEmpty();
+      return !round.restarts.isEmpty();
     }
 
     private boolean refusesBaseline(Rejection rejection) {
@@ -345,10 +381,12 @@ public final class ChangeLoop {
         if (standing.addAll(round.rejections)) {
           offered = stored;
         }
+        Set<String> written = concluded.changedIn(stored);
+        concluded = stored;
         return new Result(
             stored,
             committed,
-            findings.conclude(rejected, others, stored.revision(), before.changedIn(committed)));
+            findings.conclude(rejected, deferred, others, stored.revision(), written));
       }
     }
   }

@@ -77,7 +77,7 @@ public final class Facts {
    * Records the names of application code that is known to still use an outdated value of the
    * property.
    */
-  void keptBy(Collection<String> readers) {
+  public void keptBy(Collection<String> readers) {
     stale.addAll(readers);
   }
 
@@ -133,7 +133,7 @@ public final class Facts {
 
   /**
    * Returns the property's state, such as applied or rejected. Any problem takes precedence over a
-   * successful read: one bean may have the new value while another still has the old one.
+   * successful read.
    */
   public Evidence decide(ListedProperties listed) {
     if (sameAsBuild.isPresent()) {

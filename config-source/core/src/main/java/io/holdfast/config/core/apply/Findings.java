@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Records which changes are rejected and which need a restart, and logs them. One thread at a time
@@ -24,11 +25,14 @@ public final class Findings {
 
   private record Reader(String title, BooleanSupplier isStale) {}
 
-  /** By property and reader, the code that has read an earlier value and will not read again. */
+  /**
+   * By property and reader, the code that has missed a change that is in effect elsewhere, as when
+   * a bean is created during the change.
+   */
   private final Map<String, Map<Object, Reader>> stale = new ConcurrentHashMap<>();
 
-  /** For each property, one piece of code that has received the new value in the current change. */
-  private final Map<String, String> followers = new HashMap<>();
+  /** The properties that are held back until a restart, each with the code that needs it. */
+  private volatile Map<String, Set<String>> deferred = Map.of();
 
   private Set<String> logged = Set.of();
   private volatile List<Rejection> rejections = List.of();
@@ -49,15 +53,6 @@ public final class Findings {
   }
 
   /**
-   * Records that the field or bean named {@code title} has received the new value of the property
-   * {@code name}. If other code still has the old value, the restart warning then says that the
-   * change is only partly in effect.
-   */
-  public void followed(String name, String title) {
-    followers.putIfAbsent(name, title);
-  }
-
-  /**
    * Forgets which code holds an outdated value of a property. This is for a framework adapter that
    * determines that again after each change.
    */
@@ -65,20 +60,20 @@ public final class Findings {
     stale.remove(name);
   }
 
-  /**
-   * Returns the sorted names of the fields and code that still have an earlier value of the
-   * property.
-   */
+  /** Returns the sorted names of the code because of which a property needs a restart. */
   public List<String> staleReadersOf(String name) {
-    return stale.getOrDefault(name, Map.of()).values().stream()
-        .map(Reader::title)
+    return Stream.concat(
+            deferred.getOrDefault(name, Set.of()).stream(),
+            stale.getOrDefault(name, Map.of()).values().stream().map(Reader::title))
         .distinct()
         .sorted()
         .toList();
   }
 
   public Set<String> restartRequired() {
-    return new TreeSet<>(stale.keySet());
+    Set<String> names = new TreeSet<>(stale.keySet());
+    names.addAll(deferred.keySet());
+    return names;
   }
 
   /** Returns the sorted names of the fields and beans whose current rejections match. */
@@ -95,7 +90,12 @@ public final class Findings {
     facts.keptBy(staleReadersOf(name));
   }
 
-  Outcome conclude(List<Rejection> standing, Outcome others, long revision, Set<String> changed) {
+  Outcome conclude(
+      List<Rejection> standing,
+      Map<String, Set<String>> restarts,
+      Outcome others,
+      long revision,
+      Set<String> changed) {
     Map<String, String> known = byTitle(Rejection::reason);
     List<Rejection> former = rejections;
     rejections = List.copyOf(standing);
@@ -120,6 +120,7 @@ public final class Findings {
         LOG.log(System.Logger.Level.INFO, "{0} is valid again and up to date", one.title());
       }
     }
+    deferred = restarts;
     updateRestarts(changed);
     Map<String, String> published = byTitle(Rejection::published);
     reasons.putAll(others.rejected());
@@ -152,20 +153,9 @@ public final class Findings {
                 + Evidence.RESTART_SETTINGS,
             name,
             ShortList.of(staleReadersOf(name), TITLES_MAX),
-            ifPartlyLive(name));
+            deferred.containsKey(name) ? "It keeps its previous value until the restart. " : "");
       }
     }
     logged = required;
-    followers.clear();
-  }
-
-  private String ifPartlyLive(String name) {
-    return followers.containsKey(name)
-        ? "It is only partly live, because "
-            + followers.get(name)
-            + " has the new value; restart now, or undo the change. "
-            + Evidence.RESTART_ROLLOUT
-            + ". "
-        : "";
   }
 }

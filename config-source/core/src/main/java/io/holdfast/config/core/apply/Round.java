@@ -1,15 +1,23 @@
 package io.holdfast.config.core.apply;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * Collects the rejections from one pass of validating a configuration change, or of applying it to
- * fields and beans. Not thread-safe.
+ * Collects the rejections and the required restarts from one pass of validating a configuration
+ * change, or of applying it to fields and beans. Not thread-safe.
  */
 public final class Round {
   final List<Rejection> rejections = new ArrayList<>();
+
+  /** The code that would keep the previous value, by {@link Rejection#unit}. */
+  final Map<String, Set<String>> restarts = new HashMap<>();
+
   private final Set<String> held;
 
   /**
@@ -30,6 +38,23 @@ public final class Round {
 
   public void reject(Rejection rejection) {
     rejections.add(rejection);
+  }
+
+  /**
+   * Makes a changed property keep its previous value until the instance restarts.
+   *
+   * @param readers the code that would not get the new value; if there is none, the call has no
+   *     effect
+   */
+  public void requireRestart(String name, Collection<String> readers) {
+    if (!readers.isEmpty()) {
+      restarts.computeIfAbsent(Rejection.unit(name), first -> new TreeSet<>()).addAll(readers);
+    }
+  }
+
+  /** Returns whether the values of this pass stay in effect, as far as is known. */
+  public boolean stands() {
+    return isFinal() && restarts.isEmpty();
   }
 
   /**

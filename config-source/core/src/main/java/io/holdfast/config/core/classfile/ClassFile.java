@@ -60,6 +60,10 @@ public final class ClassFile {
       return kind == Kind.VIRTUAL_CALL || kind == Kind.DIRECT_CALL;
     }
 
+    public boolean isText(String text) {
+      return kind == Kind.TEXT && name.equals(text);
+    }
+
     public boolean reads() {
       return kind == Kind.READ_FIELD || kind == Kind.READ_STATIC;
     }
@@ -75,7 +79,7 @@ public final class ClassFile {
           : descriptor.substring(descriptor.indexOf(')') + 1);
     }
 
-    private boolean callsConfig() {
+    boolean callsConfig() {
       return isCall() && CONFIG.matcher(owner).matches();
     }
   }

@@ -22,13 +22,6 @@ import java.util.stream.Stream;
  * application. Each {@code follow} method adds to the results. Not thread-safe.
  */
 public class CodeWalk {
-  private static final Pattern LOGGER =
-      Callbacks.anyOf(
-          """
-      L?(org.(slf4j|jboss.logging|apache.logging.log4j)|java.(util.logging|lang.System)).Logger;?
-      L?(org.apache.commons.logging.Log|java.io.PrintStream);?
-      """);
-
   /** These methods call a function before they return, or call it once and keep the result. */
   private static final Pattern RUNS_FUNCTION =
       Callbacks.anyOf(
@@ -140,7 +133,7 @@ public class CodeWalk {
           graph.load(step.owner()).ifPresent(type -> created(type, after));
         }
       }
-      index += 1 + Math.max(used, loggedSteps(rest));
+      index += 1 + Math.max(used, LogStatements.stepsAfter(rest));
     }
   }
 
@@ -214,24 +207,6 @@ public class CodeWalk {
     return steps.stream()
         .anyMatch(
             step -> step.kind() == Kind.VIRTUAL_CALL && step.owner().equals(function.getName()));
-  }
-
-  /**
-   * If a log statement starts here, how many steps follow in it. What is only logged is not kept.
-   */
-  private static int loggedSteps(List<Step> rest) {
-    if (LOGGER.matcher(rest.get(0).result()).matches()) {
-      for (int index = 1; index < rest.size() && !rest.get(index).writes(); index++) {
-        Step step = rest.get(index);
-        if (step.isCall() && !step.name().matches("(get|is)[A-Z].*|valueOf|toString|size")) {
-          return LOGGER.matcher(step.owner()).matches() ? index : 0;
-        }
-        if (step.isCall() && LOGGER.matcher(step.owner()).matches()) {
-          return 0;
-        }
-      }
-    }
-    return 0;
   }
 
   /**

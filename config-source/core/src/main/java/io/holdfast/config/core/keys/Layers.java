@@ -2,12 +2,16 @@ package io.holdfast.config.core.keys;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.KeyValue;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.rollout.SharedLayerList;
 import io.holdfast.formats.saved.SavedFile;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Which keys concern an application, and which of them win.
@@ -61,6 +65,44 @@ public record Layers(
   /** The application, with the named shared layers that it reads. */
   public ApplicationKeys application() {
     return ApplicationKeys.ofLayers(prefixes.stream().map(Bytes::asUtf8).toList()).orElseThrow();
+  }
+
+  /** The same layers with another list of named shared layers. */
+  public Layers using(List<String> names) {
+    return of(application().using(names), profiles, runtimeProfiles).readAs(dialect);
+  }
+
+  /** The key in which the store has the application's list of named shared layers. */
+  public Bytes listKey() {
+    return Bytes.utf8(SharedLayerList.keyOf(application()));
+  }
+
+  /** Returns the layers for a value of {@link #listKey}; these if it is absent or invalid. */
+  public Layers listed(Optional<Bytes> list) {
+    return list.flatMap(value -> SharedLayerList.applied(application(), value.asUtf8()))
+        .map(listed -> using(listed.uses()))
+        .orElse(this);
+  }
+
+  /** Returns the layers for the list among some keys; these if there is none. */
+  public Layers listedIn(SourceKeys source) {
+    return listed(source.find(listKey()).map(KeyValue::value));
+  }
+
+  /**
+   * Returns {@link #listedIn} for keys that change. It is called for each change, so it parses the
+   * list only if that has changed. Thread-safe.
+   */
+  public Supplier<Layers> following(Supplier<SourceKeys> source) {
+    record Parsed(Optional<Bytes> list, Layers layers) {}
+    Bytes listKey = listKey();
+    AtomicReference<Parsed> last = new AtomicReference<>(new Parsed(Optional.empty(), this));
+    return () -> {
+      Optional<Bytes> list = source.get().find(listKey).map(KeyValue::value);
+      return last.updateAndGet(
+              known -> known.list.equals(list) ? known : new Parsed(list, listed(list)))
+          .layers;
+    };
   }
 
   /** The range of each layer. */

@@ -1,7 +1,9 @@
 package io.holdfast.config.core.keys;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.driver.rollout.Value;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredClaim;
@@ -32,27 +34,45 @@ public final class Overlays {
   private static final long NEVER = Long.MAX_VALUE;
 
   /**
-   * The changes of one run of a rollout.
+   * What one run of a rollout does to the properties.
    *
    * @param claims the properties that each changed key sets instead of its stored ones; none for a
    *     delete
    * @param problems the keys whose new value is unreadable, which keep their stored properties
-   * @param end the store revision from which these changes no longer apply
    */
-  private record Overlay(
-      Map<Bytes, List<StoredClaim>> claims, Map<String, String> problems, long end) {}
+  private record Overlay(Map<Bytes, List<StoredClaim>> claims, Map<String, String> problems) {
+    Overlay() {
+      this(new HashMap<>(), new HashMap<>());
+    }
+
+    void add(Bytes key, StoredKey.Reading reading) {
+      reading
+          .problem()
+          .ifPresentOrElse(
+              problem -> problems.put(key.toString(), problem),
+              () -> claims.put(key, reading.claims()));
+    }
+  }
+
+  /** The changes of a run, and the store revision from which they no longer apply. */
+  private record Run(List<KeyChange> changes, long end) {}
 
   private final StoredKeys keys;
-  private final KeyReader reader;
+  private final Layers configured;
+  private final Bytes listKey;
+  private final boolean documents;
   private final Dialect dialect;
 
   /**
    * The changes of each rollout, by run ID. A later run takes precedence over a finished one that
    * has not been removed yet.
    */
-  private final Map<String, Overlay> overlays = new LinkedHashMap<>();
+  private final Map<String, Run> runs = new LinkedHashMap<>();
 
+  private final Map<String, Overlay> overlays = new HashMap<>();
   private Map<Bytes, List<StoredClaim>> claims = Map.of();
+  private SourceKeys source = SourceKeys.NONE;
+  private Layers storedLayers;
   private boolean changed;
 
   /**
@@ -61,8 +81,25 @@ public final class Overlays {
    */
   public Overlays(StoredKeys keys, Layers layers, boolean documents) {
     this.keys = keys;
+    this.configured = layers;
+    this.storedLayers = layers;
+    this.listKey = layers.listKey();
+    this.documents = documents;
     this.dialect = layers.dialect();
-    this.reader = new KeyReader(layers, documents, List.of());
+  }
+
+  /** Returns the layers that some changes give the application, if they have a new list. */
+  public Optional<Layers> layersOf(List<KeyChange> changes) {
+    return changes.stream()
+        .filter(change -> change.key().equals(listKey))
+        .findAny()
+        .map(list -> configured.listed(list.value().map(Value::bytes)));
+  }
+
+  private Optional<Layers> triedLayers() {
+    return runs.values().stream()
+        .flatMap(run -> layersOf(run.changes).stream())
+        .reduce((earlier, later) -> later);
   }
 
   /**
@@ -70,22 +107,18 @@ public final class Overlays {
    * rollout.
    */
   public void add(String run, List<KeyChange> changes) {
-    Map<Bytes, List<StoredClaim>> read = new HashMap<>();
-    Map<String, String> problems = new HashMap<>();
-    for (KeyChange change : changes) {
-      StoredKey.Reading reading =
-          change
-              .value()
-              .map(value -> reader.read(change.key(), value, LATEST))
-              .orElseGet(() -> StoredKey.Reading.of(List.of()));
-      reading
-          .problem()
-          .ifPresentOrElse(
-              problem -> problems.put(change.key().toString(), problem),
-              () -> read.put(change.key(), reading.claims()));
-    }
-    overlays.put(run, new Overlay(read, problems, NEVER));
+    runs.put(run, new Run(changes, NEVER));
     merge();
+  }
+
+  /** Takes note of the watched keys, which include those of the layers in a rollout's list. */
+  public void follow(SourceKeys watched) {
+    boolean outdated = triedLayers().isPresent() || !storedLayers.equals(keys.layers());
+    source = watched;
+    storedLayers = keys.layers();
+    if (outdated && !runs.isEmpty()) {
+      merge();
+    }
   }
 
   /**
@@ -93,12 +126,12 @@ public final class Overlays {
    * at once.
    */
   public void endAt(String run, long revision) {
-    overlays.computeIfPresent(run, (key, one) -> new Overlay(one.claims, one.problems, revision));
+    runs.computeIfPresent(run, (key, one) -> new Run(one.changes, revision));
   }
 
   /** Removes the changes of rollouts that {@link #endAt} scheduled for this revision or earlier. */
   public void reached(long revision) {
-    if (overlays.values().removeIf(overlay -> overlay.end <= revision)) {
+    if (runs.values().removeIf(run -> run.end <= revision)) {
       merge();
     }
   }
@@ -113,9 +146,34 @@ public final class Overlays {
   }
 
   private void merge() {
+    Optional<Layers> tried = triedLayers();
+    List<KeyValue> reranked = tried.isPresent() ? List.copyOf(source.keys().values()) : List.of();
+    KeyReader reader = new KeyReader(tried.orElse(keys.layers()), documents, reranked);
+    Map<Bytes, List<StoredClaim>> ofChanges = new HashMap<>();
+    overlays.clear();
     claims = new HashMap<>();
-    overlays.values().forEach(overlay -> claims.putAll(overlay.claims));
+    runs.forEach(
+        (id, run) -> {
+          Overlay overlay = new Overlay();
+          overlays.put(id, overlay);
+          if (layersOf(run.changes).isPresent()) {
+            // Another list adds, removes and reorders layers, so each key is read again.
+            reranked.forEach(key -> overlay.add(key.key(), reader.read(key, List::of)));
+            claims.putAll(overlay.claims);
+          } else {
+            run.changes.forEach(change -> overlay.add(change.key(), read(reader, change)));
+            ofChanges.putAll(overlay.claims);
+          }
+        });
+    claims.putAll(ofChanges);
     changed = true;
+  }
+
+  private static StoredKey.Reading read(KeyReader reader, KeyChange change) {
+    return change
+        .value()
+        .map(value -> reader.read(change.key(), value, LATEST))
+        .orElseGet(() -> StoredKey.Reading.of(List.of()));
   }
 
   /** Returns whether a rollout's changes were added or removed since the last call. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -144,6 +145,18 @@ public final class PersistentMap<V> extends AbstractMap<String, V> {
   @Override
   public int size() {
     return size;
+  }
+
+  /** Several times as fast as an iteration over the {@link #entrySet}. */
+  @Override
+  public void forEach(BiConsumer<? super String, ? super V> action) {
+    for (List<Map<String, V>> group : groups) {
+      for (Map<String, V> part : group) {
+        if (!part.isEmpty()) {
+          part.forEach(action);
+        }
+      }
+    }
   }
 
   @Override

@@ -59,8 +59,12 @@ public final class Retention {
    */
   public record Step<T>(List<T> items, Optional<Accident> accident) {}
 
-  private final Layers layers;
-  private final List<String> prefixes;
+  private Layers layers;
+  private List<String> prefixes;
+
+  /** The layers that were added since the last listing, and whose keys are not known yet. */
+  private final Set<String> unlisted = new HashSet<>();
+
   private final Bytes nameKey;
   private final boolean retains;
   private SourceKeys known;
@@ -82,6 +86,21 @@ public final class Retention {
     this.known = start.source();
     this.revision = start.revision();
     this.sizes = count(known.keys().values());
+  }
+
+  /** Continues with other layers. A layer that is left out is neither lost nor deleted. */
+  public void use(Layers next) {
+    if (next.equals(layers)) {
+      return;
+    }
+    List<String> former = prefixes;
+    layers = next;
+    prefixes = next.prefixes().stream().map(Bytes::asUtf8).toList();
+    prefixes.stream().filter(layer -> !former.contains(layer)).forEach(unlisted::add);
+    Set<String> retained = new HashSet<>(known.retained());
+    retained.removeIf(entry -> prefixes.stream().noneMatch(entry::startsWith));
+    known = new SourceKeys(known.keys(), known.clusterId(), retained, known.accidents());
+    sizes = count(known.keys().values());
   }
 
   public SourceKeys known() {
@@ -189,6 +208,7 @@ public final class Retention {
     advance(SourceKeys.byName(all), clusterId, retained, accident);
     sizes = nextSizes;
     revision = listing.revision();
+    unlisted.clear();
     return new Step<>(all, accident);
   }
 
@@ -310,7 +330,7 @@ public final class Retention {
    * different version of the key, or none.
    */
   private boolean contradicts(KeyValue key) {
-    if (key.modRevision() > revision || layerOf(key).isEmpty()) {
+    if (key.modRevision() > revision || layerOf(key).map(unlisted::contains).orElse(true)) {
       return false;
     }
     // A cluster ID of 0 means that the known keys come from a cache file of an earlier release.

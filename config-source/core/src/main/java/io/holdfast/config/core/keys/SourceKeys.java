@@ -70,6 +70,10 @@ public record SourceKeys(
         .toList();
   }
 
+  public Optional<KeyValue> find(Bytes key) {
+    return Optional.ofNullable(keys.get(key.asUtf8()));
+  }
+
   /** Returns whether this set contains the key with the same value. */
   public boolean holds(KeyValue key) {
     KeyValue own = keys.get(key.key().asUtf8());

@@ -33,7 +33,8 @@ import java.util.function.Function;
 public final class StoredKeys {
   private static final System.Logger LOG = Loggers.named("internal.keys.StoredKeys");
 
-  private final Layers layers;
+  private final Layers configured;
+  private Layers layers;
   private final boolean documents;
   private final Map<Bytes, List<StoredClaim>> claims = new HashMap<>();
 
@@ -61,7 +62,13 @@ public final class StoredKeys {
    */
   public StoredKeys(Layers layers, boolean documents) {
     this.documents = documents;
+    this.configured = layers;
     this.layers = layers;
+  }
+
+  /** Returns the layers of the last listing, which may have had a list of shared layers. */
+  Layers layers() {
+    return layers;
   }
 
   private static Set<StoredClaim> identitySet() {
@@ -77,7 +84,16 @@ public final class StoredKeys {
    */
   public void replaceAll(
       List<KeyValue> listing, Collection<String> formerNames, ConfigSnapshot lastGood) {
-    Map<Bytes, List<StoredClaim>> former = new HashMap<>(claims);
+    Bytes listKey = configured.listKey();
+    Layers listed =
+        configured.listed(
+            listing.stream()
+                .filter(one -> one.key().equals(listKey))
+                .findAny()
+                .map(KeyValue::value));
+    // The precedence of a claim depends on the list.
+    Map<Bytes, List<StoredClaim>> former = listed.equals(layers) ? new HashMap<>(claims) : Map.of();
+    layers = listed;
     forget();
     touched.addAll(formerNames);
     KeyReader reader = new KeyReader(layers, documents, listing);
@@ -100,7 +116,7 @@ public final class StoredKeys {
     lostDocuments.clear();
   }
 
-  /** Applies the puts and deletes of one or more revisions. */
+  /** Applies the puts and deletes of one or more revisions, which leave the list as it is. */
   public void apply(List<WatchEvent> events) {
     KeyReader reader =
         new KeyReader(layers, documents, events.stream().map(WatchEvent::keyValue).toList());

@@ -1,22 +1,15 @@
-package io.holdfast.spring.internal.live;
+package io.holdfast.config.core.pool;
 
-import com.zaxxer.hikari.HikariDataSource;
-import com.zaxxer.hikari.util.Credentials;
 import java.util.Objects;
 
 /**
- * The credentials of a database. A missing user or password is an empty string, because for null
- * HikariCP would use the value that it started with.
+ * The credentials of a database. A missing user or password is an empty string, because for null a
+ * pool would use the value that it started with.
  */
-record Login(String user, String password) {
-  Login {
+public record Login(String user, String password) {
+  public Login {
     user = Objects.requireNonNullElse(user, "");
     password = Objects.requireNonNullElse(password, "");
-  }
-
-  static Login of(HikariDataSource pool) {
-    Credentials credentials = pool.getCredentials();
-    return new Login(credentials.getUsername(), credentials.getPassword());
   }
 
   @Override

@@ -1,10 +1,10 @@
-package io.holdfast.spring.internal.live;
+package io.holdfast.config.core.pool;
 
 /** Thrown when new credentials fail to open a connection. The message never contains a value. */
-final class LoginFailedException extends IllegalStateException {
+public final class LoginFailedException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
-  LoginFailedException(String cause) {
+  public LoginFailedException(String cause) {
     super(
         "cannot open a connection with the new credentials ("
             + cause

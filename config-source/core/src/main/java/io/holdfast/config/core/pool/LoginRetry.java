@@ -1,4 +1,4 @@
-package io.holdfast.spring.internal.live;
+package io.holdfast.config.core.pool;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * Retries a failed database login in the background, for as long as {@link #poll} keeps being
  * called.
  */
-final class LoginRetry {
+public final class LoginRetry {
   /**
    * The pause between attempts, well below the 30 seconds that a request waits for a connection by
    * default.
@@ -19,7 +19,7 @@ final class LoginRetry {
 
   private static final Duration BACKOFF_MAX = Duration.ofMinutes(5);
 
-  private final Pool pool;
+  private final LoginCheck check;
   private final Login login;
   private final Runnable requestPoll;
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -27,15 +27,15 @@ final class LoginRetry {
   private final AtomicLong backoffNanos = new AtomicLong(PAUSE.toNanos());
   private volatile long dueNanos = System.nanoTime();
 
-  LoginRetry(Pool pool, Login login, Runnable requestPoll) {
-    this.pool = pool;
+  public LoginRetry(LoginCheck check, Login login, Runnable requestPoll) {
+    this.check = check;
     this.login = login;
     this.requestPoll = requestPoll;
     schedule();
   }
 
   /** Returns whether the login has succeeded, and otherwise schedules another attempt. */
-  boolean poll() {
+  public boolean poll() {
     if (!accepted) {
       schedule();
     }
@@ -45,20 +45,20 @@ final class LoginRetry {
   private void schedule() {
     if (!scheduled.getAndSet(true)) {
       CompletableFuture.delayedExecutor(
-              PAUSE.toMillis(), TimeUnit.MILLISECONDS, pool.check::inBackground)
+              PAUSE.toMillis(), TimeUnit.MILLISECONDS, check::inBackground)
           .execute(this::attempt);
     }
   }
 
   private void attempt() {
-    if (pool.source.isClosed()) {
+    if (check.pool.isClosed()) {
       return;
     }
     // Some databases lock an account after several failed logins, so back off while the old
     // credentials still work.
-    boolean works = pool.check.failureOf(Login.of(pool.source)).isEmpty();
+    boolean works = check.failureOf(check.pool.current()).isEmpty();
     if (!works || System.nanoTime() - dueNanos >= 0) {
-      accepted = pool.check.failureOf(login).isEmpty();
+      accepted = check.failureOf(login).isEmpty();
       dueNanos =
           System.nanoTime()
               + (works

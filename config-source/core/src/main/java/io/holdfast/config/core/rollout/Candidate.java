@@ -5,15 +5,23 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.rollout.Evidence;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
 
 /**
  * The application's configuration, as a rollout sees it: the rollout applies its changes on top of
  * the stored values (an overlay), and checks how the application reacts. Thread-safe.
  */
 public interface Candidate {
-  /** Whether the key is in one of the application's layers. */
+  /** Whether the key is in one of the application's layers, or is its list of shared layers. */
   boolean reads(Bytes key);
+
+  /**
+   * If the changes have a list of shared layers, starts to read those layers, and follows them
+   * until {@link #removeOverlay}. The result completes once they have been read.
+   */
+  Optional<Future<?>> loadLayers(String run, List<KeyChange> changes);
 
   /**
    * Applies a rollout's changes on top of the stored keys, as one change. {@code run} identifies

@@ -1,12 +1,13 @@
 package io.holdfast.config.core.rollout;
 
 import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.settings.RestartSettings;
+import io.holdfast.config.core.status.ErrorSources;
 import io.holdfast.config.core.status.InstanceReport;
 import io.holdfast.config.core.status.InstanceReport.Phase;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
@@ -18,6 +19,7 @@ import io.holdfast.driver.WatchRequest;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.ErrorRequest;
 import io.holdfast.formats.rollout.RestartConsent;
 import io.holdfast.formats.rollout.RestartRequest;
 import java.lang.System.Logger.Level;
@@ -200,7 +202,10 @@ public final class Participant {
    *
    * @param checks supplies the health checks; not called until a rollout needs them
    */
-  public synchronized void attach(Supplier<List<ReadinessCheck>> checks) {
+  public synchronized void attach(Supplier<List<ReadinessCheck>> checks, ErrorSources errors) {
+    if (!closed) {
+      report.errors().start(errors);
+    }
     context.probe().attach(checks);
     pendingStart.complete(null);
     offer();
@@ -238,7 +243,7 @@ public final class Participant {
   }
 
   private void offer() {
-    if (!offered && !closed) {
+    if (!offered && !closed && !report.writes().isRuledOut(ConfigSetting.REPORT)) {
       offered = true;
       JvmExit.add(exitHook);
       watch();
@@ -264,13 +269,16 @@ public final class Participant {
     if (replace) {
       restarts.ifPresent(RestartResponder::withdraw);
       assignments.clear();
+      report.errors().forgetAnswers();
     }
     deletes.forEach(assignments::remove);
+    deletes.forEach(key -> report.errors().forgetAnswer(key.asUtf8()));
     for (KeyValue put : puts) {
       Assignment.parse(put.key().asUtf8(), put.value().asUtf8())
           .ifPresent(assignment -> assignments.put(put.key(), assignment));
       RestartRequest.parse(put.key().asUtf8(), put.value().asUtf8())
           .ifPresent(request -> restarts.ifPresent(own -> own.received(request)));
+      ErrorRequest.parse(put.key().asUtf8(), put.value().asUtf8()).ifPresent(report::answer);
     }
     reconcile();
   }
@@ -316,6 +324,7 @@ public final class Participant {
           trials.isEmpty()
               ? watching && !started
               : trials.values().stream().anyMatch(Trial::isStarting);
+      report.errors().follow(assignments.values(), starting && !trials.isEmpty());
       Optional<RestartConsent.Answer> restart =
           restarts.filter(own -> watching).flatMap(RestartResponder::offer);
       // Decide whether the status report includes this instance's ID, which makes it visible to
@@ -347,18 +356,14 @@ public final class Participant {
       return;
     }
     leave();
-    if (!refusalLogged) {
+    String prefix = Assignment.PREFIX + report.application() + "/";
+    if (!report.writes().handlesDenial(cause, prefix) && !refusalLogged) {
       refusalLogged = true;
-      boolean denied =
-          cause instanceof HoldfastException known
-              && known.errorState() == ErrorState.PERMISSION_DENIED;
       LOG.log(
           Level.INFO,
           "this instance takes no part in staged rollouts: it cannot watch {0}; {1}",
-          Assignment.PREFIX + report.application() + "/",
-          denied
-              ? "grant it read permission on that prefix, or set holdfast.config.rollouts=false"
-              : cause.getMessage());
+          prefix,
+          cause.getMessage());
     }
     // close() completes this future, which cancels the timer. A pending timer would keep an
     // undeployed application in memory.
@@ -446,6 +451,7 @@ public final class Participant {
     closed |= orderly;
     leave();
     closed = true;
+    report.errors().stop();
     retry.complete(false);
     restarts.ifPresent(RestartResponder::close);
     watch.ifPresent(Watch::close);

@@ -20,9 +20,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -120,6 +122,7 @@ final class Trial {
   private boolean atStart;
   private Optional<Applied> applied = Optional.empty();
   private Optional<OverlayGate.Hold> hold = Optional.empty();
+  private boolean loadsLayers;
   private boolean warned;
   private long publishedNanos;
 
@@ -338,6 +341,9 @@ final class Trial {
       refuse("the draft was deleted, or changes no key that the instance may read");
       return Optional.empty();
     }
+    if (!loadLayers(changes, patience)) {
+      return Optional.empty();
+    }
     hold = Optional.of(context.gate().hold(assignment));
     // Before applying the changes, confirm that the rollout still selects this instance, by reading
     // the key that says so. If the key was deleted, the watch on it interrupts this thread, which
@@ -350,6 +356,25 @@ final class Trial {
       stopIfEnded();
     }
     return Optional.of(changes);
+  }
+
+  private boolean loadLayers(List<KeyChange> changes, Optional<Duration> patience)
+      throws InterruptedException {
+    Optional<Future<?>> loading = candidate.loadLayers(assignment.run(), changes);
+    loadsLayers = loading.isPresent();
+    try {
+      if (loadsLayers) {
+        loading
+            .get()
+            .get(patience.map(Duration::toNanos).orElse(Long.MAX_VALUE), TimeUnit.NANOSECONDS);
+      }
+      return true;
+    } catch (ExecutionException denied) {
+      refuse("it may not read the layers of the new list; run holdfast application share");
+    } catch (TimeoutException slow) {
+      refuse("it could not read the layers of the new list at its start");
+    }
+    return false;
   }
 
   private boolean isAssigned() throws InterruptedException {
@@ -521,6 +546,8 @@ final class Trial {
               ? "the rollout {0} has completed"
               : "the rollout {0} has ended on this instance; using the stored values again",
           assignment.name());
+    } else if (loadsLayers) {
+      candidate.removeOverlay(assignment.run(), 0);
     }
   }
 

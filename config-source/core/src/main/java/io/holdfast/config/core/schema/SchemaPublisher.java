@@ -1,9 +1,10 @@
 package io.holdfast.config.core.schema;
 
 import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.config.core.status.LeasedWriter;
+import io.holdfast.config.core.status.OwnWrites;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
@@ -39,6 +40,7 @@ public final class SchemaPublisher implements AutoCloseable {
 
   private final CompletableFuture<Boolean> firstAttempt = new CompletableFuture<>();
   private final Connection connection;
+  private final OwnWrites writes;
   private final SchemaTarget target;
   private final LeasedWriter writer;
   private final AtomicBoolean replaced = new AtomicBoolean();
@@ -58,8 +60,9 @@ public final class SchemaPublisher implements AutoCloseable {
   }
 
   /** Creates a publisher, which does nothing until it is started. */
-  public SchemaPublisher(Connection connection, SchemaTarget target) {
-    this.connection = connection;
+  public SchemaPublisher(OwnWrites writes, SchemaTarget target) {
+    this.writes = writes;
+    this.connection = writes.connection();
     this.target = target;
     this.writer = new LeasedWriter(connection, "holdfast-config-schema");
   }
@@ -102,6 +105,9 @@ public final class SchemaPublisher implements AutoCloseable {
   }
 
   private void derive(Derivation derivation, ClassLoader loader) {
+    if (writes.isRuledOut(ConfigSetting.PUBLISH_SCHEMA)) {
+      return;
+    }
     Thread thread = Thread.currentThread();
     ClassLoader own = thread.getContextClassLoader();
     thread.setContextClassLoader(loader);
@@ -118,7 +124,7 @@ public final class SchemaPublisher implements AutoCloseable {
         LOG.log(
             System.Logger.Level.WARNING,
             "the schema is not published: it has {0} KiB, and the limit is 512 KiB. Register a"
-                + " JSON Schema instead, and remove holdfast.config.publish-schema",
+                + " JSON Schema instead, and set holdfast.config.publish-schema=false",
             Integer.toString(bytes / 1024));
       }
     } catch (InterruptedException closed) {
@@ -127,7 +133,7 @@ public final class SchemaPublisher implements AutoCloseable {
       LOG.log(
           System.Logger.Level.WARNING,
           "the schema is not published: it cannot be derived on this runtime. The configuration is"
-              + " not affected; remove holdfast.config.publish-schema",
+              + " not affected; set holdfast.config.publish-schema=false",
           failure);
     } finally {
       thread.setContextClassLoader(own);
@@ -135,7 +141,7 @@ public final class SchemaPublisher implements AutoCloseable {
   }
 
   private void turn() {
-    if (stored.isEmpty()) {
+    if (stored.isEmpty() || !writes.applies(ConfigSetting.PUBLISH_SCHEMA)) {
       return;
     }
     if (replaced.getAndSet(false)) {
@@ -161,19 +167,14 @@ public final class SchemaPublisher implements AutoCloseable {
   }
 
   private void failed(HoldfastException failure) {
-    // During a rolling upgrade, the store refuses schemas until all members support them.
-    boolean quiet = warned || failure.status().equals("FAILED_PRECONDITION");
-    warned |= !quiet;
+    if (writes.handlesDenial(failure, SchemaKey.prefixOf(target.prefix()))) {
+      return;
+    }
     LOG.log(
-        quiet ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
-        "cannot publish the schema; retrying, the configuration is not affected: {0}{1}",
-        failure.getMessage(),
-        failure.errorState() == ErrorState.PERMISSION_DENIED
-            ? ". Grant the permissions under "
-                + SchemaKey.prefixOf(target.prefix())
-                + " with "
-                + target.layers().grantCommand()
-            : "");
+        warned ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+        "cannot publish the schema; retrying, the configuration is not affected: {0}",
+        failure.getMessage());
+    warned = true;
   }
 
   /** Stops marking the schema as running. The schema itself stays in the store. */

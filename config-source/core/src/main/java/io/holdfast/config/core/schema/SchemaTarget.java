@@ -6,8 +6,10 @@ import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema;
 import io.holdfast.formats.schema.RuntimeSchema.Setting;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -39,6 +41,18 @@ public record SchemaTarget(
         found.group(),
         found.values(),
         found.constraints());
+  }
+
+  /** Returns a copy in which these properties are live, unless the application lists them. */
+  public SchemaTarget withLive(List<String> names) {
+    List<String> live = new ArrayList<>(listed.live());
+    names.stream().filter(name -> !listed.needsRestart(name)).forEach(live::add);
+    return new SchemaTarget(
+        application,
+        version,
+        layers,
+        documents,
+        new ListedProperties(live, listed.restart(), listed.relaxed()));
   }
 
   /**

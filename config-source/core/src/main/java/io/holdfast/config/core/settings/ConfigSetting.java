@@ -5,7 +5,7 @@ import io.holdfast.formats.layers.ApplicationKeys;
 
 /**
  * Every setting of the source: the one list that feeds reading and the documentation ({@code
- * docs/java/config-source.md}). Settings come from the application's other sources, never from the
+ * docs/reference/settings.md}). Settings come from the application's other sources, never from the
  * store.
  */
 public enum ConfigSetting {
@@ -14,22 +14,23 @@ public enum ConfigSetting {
       "holdfast.config.url",
       "",
       "Connection URL of the store, for example `etcd://h1:2379,h2:2379`; see"
-          + " [connection properties](driver-properties.md). The ConfigSource is disabled if"
-          + " it is not set."),
+          + " [connection properties](#driver-properties). Startup fails without it, except in"
+          + " tests and Quarkus' dev mode."),
   /** Whether there is a source at all. */
   ENABLED("holdfast.config.enabled", "true", "Set to `false` to disable the ConfigSource."),
   /** Keeps tests away from a real store. */
   IN_TESTS(
       "holdfast.config.in-tests",
-      "enabled",
-      "With `disabled`, the application's [tests](testing.md#keep-tests-away-from-a-real-store) use no"
-          + " store except that of `@HoldfastTest` or Dev Services."),
+      "",
+      "By default, a [test](../applications/setup.md#tests) uses only a store that it"
+          + " names itself. With `enabled`, it uses the application's. With `disabled`, it uses none"
+          + " except that of `@HoldfastTest` or Dev Services."),
   /** Keeps unfinished code from restricting others. */
   IN_DEV_MODE(
       "holdfast.config.in-dev-mode",
-      "enabled",
-      "With `read-only`, an application in [dev mode](testing.md#dev-mode) writes nothing to the"
-          + " store, and also starts without it."),
+      "read-only",
+      "With `read-only`, an application in [dev mode](../applications/setup.md#dev-mode) writes nothing to the"
+          + " store. With `enabled`, it behaves like a deployment."),
   /** The application's name. */
   APPLICATION(
       "holdfast.config.application",
@@ -41,8 +42,8 @@ public enum ConfigSetting {
   SHARED_LAYERS(
       ApplicationKeys.USES_SETTING,
       "",
-      "Comma-separated list of [shared layers](../getting-started/shared-layers.md); later ones take"
-          + " precedence. `holdfast application use` prints it."),
+      "Comma-separated list of [shared layers](../changes/shared-layers.md), for a store"
+          + " that has no list, such as etcd. Later ones take precedence."),
   /** The profiles. */
   PROFILE(
       "holdfast.config.profile",
@@ -53,7 +54,7 @@ public enum ConfigSetting {
   COORDINATION_PROFILE(
       "holdfast.config.coordination-profile",
       "",
-      "The profile whose instances share [locks, elections and services](injection.md#profiles)."
+      "The profile whose instances share [locks, elections and services](../applications/coordination.md#profiles)."
           + " Defaults to the active profile."),
   /** The first part of every key. */
   PREFIX(
@@ -65,7 +66,7 @@ public enum ConfigSetting {
   DOCUMENTS(
       "holdfast.config.documents",
       "true",
-      "Whether [documents](#documents) are expanded into properties. If `false`, every"
+      "Whether [documents](resolution.md#documents) are expanded into properties. If `false`, every"
           + " key is a single property."),
   /** What to do without a store. */
   ON_ABSENT(
@@ -78,7 +79,7 @@ public enum ConfigSetting {
   ON_REPLACED(
       "holdfast.config.on-replaced",
       "retain",
-      "Behavior when a [replaced store](../operations/accidents.md) has no keys in a layer."
+      "Behavior when a [replaced store](../applications/outages.md) has no keys in a layer."
           + " `retain`: the layer keeps its last known values until it is refilled. `follow`: its"
           + " values are dropped."),
   /** What to do after a start has failed. */
@@ -87,26 +88,26 @@ public enum ConfigSetting {
       "current",
       "Behavior after an instance has failed to start. `current`: the next one tries the current"
           + " values again. `last-good`: it starts with the values of the"
-          + " [last good start](../operations/last-good-start.md), and then applies the current"
+          + " [last good start](../applications/outages.md#last-good-start), and then applies the current"
           + " ones."),
   /** When a start is good. */
   STARTED_AFTER(
       "holdfast.config.started-after",
       "",
       "With `last-good`, how long an application must keep running until it"
-          + " [counts as started](../operations/last-good-start.md#what-counts-as-started). The"
+          + " [counts as started](../applications/outages.md#last-good-start). The"
           + " default depends on the runtime."),
   /** Overrides the detection of jobs. */
   SERVICE(
       "holdfast.config.service",
       "false",
       "With `last-good`, `true` declares that the program is not a"
-          + " [job](../operations/last-good-start.md#jobs), although it may end by itself."),
+          + " [job](../applications/outages.md#last-good-start), although it may end by itself."),
   /** Pins the store. */
   STORE_NAME(
       "holdfast.config.store-name",
       "",
-      "If set, the application [ignores a store](../operations/accidents.md#pin-the-store) unless"
+      "If set, the application [ignores a store](../applications/outages.md#pin-the-store) unless"
           + " the key `holdfast-store-name` in the shared layer has this value."),
   /** How long to wait at the start. */
   STARTUP_TIMEOUT(
@@ -117,14 +118,14 @@ public enum ConfigSetting {
   /** How long to wait at the start for a store that is busy. */
   BUSY_TIMEOUT(
       "holdfast.config.busy-timeout",
-      "",
-      "If set, an application without a local cache waits up to this long at startup, provided that"
-          + " the store is [only busy](../operations/large-fleets.md#when-many-instances-start)."),
+      "2m",
+      "An application without a local cache waits up to this long at startup, provided that"
+          + " the store is [only busy](../operate/capacity.md)."),
   /** Chooses the file of the next setting. */
   LOCAL_CACHE(
       "holdfast.config.local-cache",
       "false",
-      "Whether a [local cache](local-cache.md) is kept in the user's cache directory. The"
+      "Whether a [local cache](../applications/outages.md#local-cache) is kept in the user's cache directory. The"
           + " application starts from it when the store is unreachable."),
   /** Where the last good values are kept. */
   SAVED_VALUES(
@@ -137,7 +138,8 @@ public enum ConfigSetting {
   SAVED_VALUES_KEY(
       "holdfast.config.saved-values-key",
       "",
-      "Passphrase that encrypts the local cache. Set it through an environment variable."),
+      "Passphrase that encrypts the local cache, instead of the instance's password or private key."
+          + " Set it through an environment variable."),
   /** The rank among the sources. */
   ORDINAL(
       "holdfast.config.ordinal",
@@ -168,7 +170,7 @@ public enum ConfigSetting {
       "holdfast.config.live-properties",
       "",
       "Comma-separated names or patterns, such as `pool.*`, of the properties that the application"
-          + " [applies live](evidence.md#override-the-analysis)."),
+          + " [applies live](../applications/microprofile.md#override-the-analysis)."),
   /** The properties that need a restart, whatever the analysis finds. */
   RESTART_PROPERTIES(
       "holdfast.config.restart-properties",
@@ -179,14 +181,14 @@ public enum ConfigSetting {
       "holdfast.config.allow-expressions",
       "",
       "Spring Boot only. Comma-separated names of the properties whose stored values may"
-          + " [contain SpEL](stored-text.md), or `true` for all. Whoever can write one of them can"
+          + " [contain SpEL](../applications/spring.md#spel-in-stored-values), or `true` for all. Whoever can write one of them can"
           + " run code in the application."),
   /** Whether the store is told what runs here. */
   REPORT(
       "holdfast.config.report",
-      "false",
-      "Whether this instance [reports](live-config.md#instance-reports) the revision"
-          + " that it has applied."),
+      "true",
+      "Whether this instance [reports](../applications/microprofile.md#evidence) the revision"
+          + " that it has applied. In tests and on etcd, the default is `false`."),
   /** Its name there. */
   INSTANCE(
       "holdfast.config.instance",
@@ -197,20 +199,20 @@ public enum ConfigSetting {
   LABELS(
       "holdfast.config.labels",
       "",
-      "Labels in the report, by which a [rollout](../getting-started/rollouts.md) can select instances, for"
+      "Labels in the report, by which a [rollout](../changes/roll-out.md) can select instances, for"
           + " example `zone=a,tier=web`. Names and values must not contain `,`, `+`, `=`, `@`"
           + " or whitespace."),
   /** Whether stages may choose this instance. */
   ROLLOUTS(
       "holdfast.config.rollouts",
       "true",
-      "Whether an instance that reports takes part in [staged rollouts](../getting-started/rollouts.md). If"
+      "Whether an instance that reports takes part in [staged rollouts](../changes/roll-out.md). If"
           + " `false`, it receives a change when the rollout completes."),
   /** Whether a rollout may end the process. */
   RESTART(
       "holdfast.config.restart",
       "never",
-      "With `exit`, the instance exits with code 75 when a rollout [asks it to restart](../operations/restarts.md)."
+      "With `exit`, the instance exits with code 75 when a rollout [asks it to restart](../changes/roll-out.md#restarts)."
           + " Set it only where a supervisor starts the process again."),
   /** How long load balancers get to notice that. */
   RESTART_DRAIN(
@@ -220,9 +222,9 @@ public enum ConfigSetting {
   /** Whether the store is told what the application reads. */
   PUBLISH_SCHEMA(
       "holdfast.config.publish-schema",
-      "false",
-      "Whether the application [publishes its schema](publishing-schemas.md), so that the store"
-          + " refuses values that it cannot use."),
+      "true",
+      "Whether the application [publishes its schema](../applications/schemas.md), so that the store"
+          + " refuses values that it cannot use. In tests and on etcd, the default is `false`."),
   /** The version in that schema. */
   VERSION(
       "holdfast.config.version",
@@ -234,12 +236,12 @@ public enum ConfigSetting {
       "holdfast.config.variant",
       "",
       "With `v2`, a stored `%v2.name` overrides `name`. Use it when a new version"
-          + " [changes a type](deployments.md#change-a-type)."),
+          + " [changes a type](../applications/schemas.md#change-a-type)."),
   /** Where the schema is written. */
   SCHEMA_FILE(
       "holdfast.config.schema-file",
       "",
-      "File that the [schema is written to](publishing-schemas.md#writing-the-schema-to-a-file)"
+      "File that the [schema is written to](../applications/schemas.md)"
           + " at startup. This needs no store."),
   /** The profiles of that file. */
   SCHEMA_FILE_PROFILE(
@@ -259,7 +261,7 @@ public enum ConfigSetting {
   DRIVER_PREFIX(
       "holdfast.config.driver.*",
       "",
-      "Any [connection property](driver-properties.md), for example"
+      "Any [connection property](#driver-properties), for example"
           + " `holdfast.config.driver.password`, which is not allowed in the URL.");
 
   private final String key;

@@ -53,6 +53,9 @@ public record ListedProperties(List<String> live, List<String> restart, boolean 
    * @param entries property names, in which {@code *} stands for any text
    */
   private int longestMatch(List<String> entries, String name) {
+    if (entries.isEmpty()) {
+      return -1;
+    }
     String elements = relaxed ? "(\\.(\\d+|\\*)(\\..*)?)?" : "(\\[.*)?";
     return entries.stream()
         .map(this::normalized)

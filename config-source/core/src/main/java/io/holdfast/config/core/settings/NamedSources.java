@@ -37,7 +37,9 @@ public final class NamedSources {
   private static SettingReader of(String name, int position, SettingReader first) {
     return new SettingReader(
         key -> find(key, name, position, first),
-        key -> find(key, name, position, first.literally()));
+        key -> find(key, name, position, first.literally()),
+        key ->
+            first.setByTest().test(first.given(key(name, key)).isPresent() ? key(name, key) : key));
   }
 
   private static Optional<String> find(String key, String name, int position, SettingReader first) {
@@ -65,9 +67,14 @@ public final class NamedSources {
     }
     // A source that names its own application does not inherit the list of shared layers, which
     // belongs to the first source's application.
-    if (key.equals(ConfigSetting.SHARED_LAYERS.key())
-        && first.givenOrEmpty(key(name, ConfigSetting.APPLICATION.key())).isPresent()) {
+    boolean ofOther = first.givenOrEmpty(key(name, ConfigSetting.APPLICATION.key())).isPresent();
+    if (ofOther && key.equals(ConfigSetting.SHARED_LAYERS.key())) {
       return Optional.empty();
+    }
+    // Unless asked to, this application neither restricts another one's values with its schema,
+    // nor passes for one of its instances.
+    if (ofOther && SourceSettings.OWN_WRITES.stream().anyMatch(one -> one.key().equals(key))) {
+      return first.given(key).or(() -> Optional.of("false"));
     }
     Optional<String> same = first.givenOrEmpty(key);
     return key.equals(ConfigSetting.SAVED_VALUES.key())

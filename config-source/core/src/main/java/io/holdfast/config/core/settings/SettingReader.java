@@ -1,6 +1,6 @@
 package io.holdfast.config.core.settings;
 
-import io.holdfast.driver.shared.internal.GoDuration;
+import io.holdfast.driver.shared.internal.DurationText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,9 +24,13 @@ import java.util.stream.Stream;
  * @param lookup answers the value of a key in the other sources, if they have one; empty text for a
  *     key that is there without a value
  * @param literals the same for a secret, without the expansion of expressions
+ * @param setByTest whether the value of a key comes from a source that a test controls, such as a
+ *     system property, and not from the application's files or the environment
  */
 public record SettingReader(
-    Function<String, Optional<String>> lookup, Function<String, Optional<String>> literals) {
+    Function<String, Optional<String>> lookup,
+    Function<String, Optional<String>> literals,
+    Predicate<String> setByTest) {
   private static final Pattern LABEL = Pattern.compile("(?U)([^+=@\\s]+)=([^+=@\\s]+)");
 
   /** The words that MicroProfile Config takes for true, and their opposites. */
@@ -33,9 +38,9 @@ public record SettingReader(
 
   private static final List<String> NO = List.of("false", "no", "n", "off", "0");
 
-  /** For sources without expressions. */
+  /** For values that the caller supplies itself, without expressions. */
   public SettingReader(Function<String, Optional<String>> lookup) {
-    this(lookup, lookup);
+    this(lookup, lookup, key -> true);
   }
 
   /** Reads secrets without the expansion of expressions. */
@@ -48,6 +53,11 @@ public record SettingReader(
     return NO.contains(word(setting));
   }
 
+  /** Whether a flag is explicitly true. */
+  public boolean isOn(ConfigSetting setting) {
+    return given(setting.key()).isPresent() && flag(setting);
+  }
+
   /** What stands under a key; empty if there is nothing but blanks. */
   public Optional<String> given(String key) {
     return givenOrEmpty(key).filter(text -> !text.isEmpty());
@@ -55,12 +65,18 @@ public record SettingReader(
 
   /** What stands under a key, which may be empty text. */
   Optional<String> givenOrEmpty(String key) {
-    // Java takes a file's byte order mark as part of its first key, in UTF-8 or in ISO 8859-1.
-    return lookup
-        .apply(key)
-        .or(() -> lookup.apply("\uFEFF" + key))
-        .or(() -> lookup.apply("ï»¿" + key))
-        .map(String::strip);
+    // The runtime has decoded the file, and takes a byte order mark as part of its first key, in
+    // UTF-8 or in ISO 8859-1.
+    Optional<String> value =
+        lookup
+            .apply(key)
+            .or(() -> lookup.apply("\uFEFF" + key))
+            .or(() -> lookup.apply("ï»¿" + key));
+    if (value.filter(text -> text.indexOf('\uFFFD') >= 0).isPresent()) {
+      throw new IllegalArgumentException(
+          "the setting " + key + " is not valid UTF-8; save its file as UTF-8");
+    }
+    return value.map(String::strip);
   }
 
   Optional<Path> path(ConfigSetting setting) {
@@ -97,8 +113,7 @@ public record SettingReader(
 
   Duration duration(ConfigSetting setting) {
     String expected = "must be a number above 0 with a unit, such as 500ms, 10s or 1m";
-    return GoDuration.parseSetting(word(setting).replaceFirst("(?<=[0-9]) +(?=[a-z])", ""))
-        .orElseThrow(() -> unusable(setting, expected));
+    return DurationText.parseSetting(text(setting)).orElseThrow(() -> unusable(setting, expected));
   }
 
   int number(ConfigSetting setting, int min) {

@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +35,7 @@ import java.util.stream.Stream;
  * @param retains whether a layer keeps its values if a replaced store has no keys in it
  * @param storeName the name that the store must have, if it is pinned
  * @param lastGoodStart present if an instance may start with the values of the last good start
- * @param readOnly whether this is dev mode, which must neither write to the store nor depend on it
+ * @param readOnly whether this is dev mode, which must not write to the store
  * @param localCache whether the values are kept in the user's cache directory
  * @param savedValues where the last good values are kept, if they are
  * @param savedValuesKey what encrypts them, if they are encrypted
@@ -43,6 +46,7 @@ import java.util.stream.Stream;
  * @param restart present if a rollout may ask the instance to exit
  * @param listed the properties that the application lists as live or as requiring a restart
  * @param schema what the schema is published for, if it is
+ * @param requested those of {@link #OWN_WRITES} that are explicitly enabled, and so apply to etcd
  * @param coordinationProfile the profile of locks, elections and services, if it is set
  * @param instance the name of this instance, if it is set
  * @param temporary whether the store ends with the process
@@ -69,6 +73,7 @@ public record SourceSettings(
     Optional<RestartSettings> restart,
     ListedProperties listed,
     Optional<SchemaTarget> schema,
+    Set<ConfigSetting> requested,
     Optional<String> coordinationProfile,
     Optional<String> instance,
     boolean temporary) {
@@ -77,6 +82,10 @@ public record SourceSettings(
   /** Where the profiles are looked for if the runtime reports none. */
   public static final List<String> PROFILE_KEYS =
       List.of("quarkus.profile", "smallrye.config.profile", "mp.config.profile");
+
+  /** The settings with which an instance writes to the store by default. */
+  static final List<ConfigSetting> OWN_WRITES =
+      List.of(ConfigSetting.REPORT, ConfigSetting.PUBLISH_SCHEMA);
 
   private static final List<String> APPLICATION_KEYS =
       List.of(ConfigSetting.APPLICATION.key(), QUARKUS_APPLICATION);
@@ -103,6 +112,16 @@ public record SourceSettings(
       return Optional.empty();
     }
     boolean readOnly = use == StoreUse.Extent.READ_ONLY;
+    // A test gets only the values, unless it asks for more. Its schema would restrict others, and
+    // the members of a store in a container advertise addresses that may be another store's here.
+    boolean test = RunMode.current(runtimeProfiles) == RunMode.TEST;
+    Predicate<ConfigSetting> writes =
+        setting -> (test ? settings.isOn(setting) : settings.flag(setting)) && !readOnly;
+    Map<String, String> driverProperties = driverProperties(settings);
+    if (!test) {
+      driverProperties.putIfAbsent(DriverProperty.FOLLOW_MEMBERS.propertyName(), "true");
+    }
+    boolean optional = readOnly && RunMode.isFrameworkDevMode();
     Optional<String> coordinationProfile = settings.given(ConfigSetting.COORDINATION_PROFILE.key());
     coordinationProfile.ifPresent(name -> check(name, ConfigSetting.COORDINATION_PROFILE));
     Optional<Path> savedValues = settings.path(ConfigSetting.SAVED_VALUES);
@@ -110,15 +129,13 @@ public record SourceSettings(
     return Optional.of(
         new SourceSettings(
             settings.given(ConfigSetting.URL.key()).orElseThrow(),
-            driverProperties(settings),
+            driverProperties,
             layers,
             settings.flag(ConfigSetting.DOCUMENTS),
             settings.choice(ConfigSetting.ON_ABSENT, "fail", "start-empty").equals("start-empty")
-                || readOnly,
+                || optional,
             settings.duration(ConfigSetting.STARTUP_TIMEOUT),
-            readOnly || settings.given(ConfigSetting.BUSY_TIMEOUT.key()).isEmpty()
-                ? Duration.ZERO
-                : settings.duration(ConfigSetting.BUSY_TIMEOUT),
+            optional ? Duration.ZERO : settings.duration(ConfigSetting.BUSY_TIMEOUT),
             settings.choice(ConfigSetting.ON_REPLACED, "retain", "follow").equals("retain"),
             settings.given(ConfigSetting.STORE_NAME.key()),
             lastGoodStart(settings, layers).filter(one -> !readOnly),
@@ -132,13 +149,14 @@ public record SourceSettings(
                 .or(() -> settings.literally().given(ConfigSetting.SAVED_VALUES_KEY.key())),
             settings.number(ConfigSetting.ORDINAL, Integer.MIN_VALUE),
             settings.number(ConfigSetting.KEYS_MAX, 1),
-            reportedNames(settings).filter(one -> !readOnly),
+            Optional.of(reportedNames(settings)).filter(one -> writes.test(ConfigSetting.REPORT)),
             settings.flag(ConfigSetting.ROLLOUTS),
             RestartSettings.read(settings, layers.profiles()),
             ListedProperties.read(settings, dialect),
-            settings.flag(ConfigSetting.PUBLISH_SCHEMA) && !readOnly
+            writes.test(ConfigSetting.PUBLISH_SCHEMA)
                 ? schemaTarget(settings, layers)
                 : Optional.empty(),
+            OWN_WRITES.stream().filter(settings::isOn).collect(Collectors.toUnmodifiableSet()),
             coordinationProfile,
             settings.given(ConfigSetting.INSTANCE.key()),
             use == StoreUse.Extent.TEMPORARY));
@@ -168,6 +186,7 @@ public record SourceSettings(
         restart,
         listed,
         schema,
+        requested,
         coordinationProfile,
         Optional.empty(),
         temporary);
@@ -315,15 +334,11 @@ public record SourceSettings(
     }
   }
 
-  private static Optional<InstanceReport.Names> reportedNames(SettingReader settings) {
-    Map<String, String> labels = settings.labels(ConfigSetting.LABELS);
-    return settings.flag(ConfigSetting.REPORT)
-        ? Optional.of(
-            new InstanceReport.Names(
-                firstGiven(settings, APPLICATION_KEYS).orElse(Layers.SHARED),
-                settings.given(ConfigSetting.INSTANCE.key()),
-                labels))
-        : Optional.empty();
+  private static InstanceReport.Names reportedNames(SettingReader settings) {
+    return new InstanceReport.Names(
+        firstGiven(settings, APPLICATION_KEYS).orElse(Layers.SHARED),
+        settings.given(ConfigSetting.INSTANCE.key()),
+        settings.labels(ConfigSetting.LABELS));
   }
 
   private static Optional<String> firstGiven(SettingReader settings, List<String> keys) {
@@ -346,6 +361,11 @@ public record SourceSettings(
       }
     }
     return properties;
+  }
+
+  /** Whether this is dev mode, and it starts without a store that is unreachable. */
+  public boolean isOptionalInDevMode() {
+    return readOnly && startEmpty;
   }
 
   /** Whether this source takes part in rollouts, and reads the same keys as the other one. */

@@ -7,6 +7,8 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.SortedSet;
+import java.util.function.Supplier;
 
 /**
  * How this process uses the configured store: fully, read-only or not at all. That depends on its
@@ -22,7 +24,7 @@ public record StoreUse(Extent extent, Level level, Optional<String> notice) {
   /** What the process does with the store. */
   public enum Extent {
     NONE,
-    /** The process writes nothing, and starts without the store if necessary. */
+    /** The process writes nothing. */
     READ_ONLY,
     /** The store is temporary and ends with this process, so its values are not cached on disk. */
     TEMPORARY,
@@ -32,7 +34,7 @@ public record StoreUse(Extent extent, Level level, Optional<String> notice) {
   static Extent extentOf(SettingReader settings, List<String> profiles) {
     return settings.given(ConfigSetting.URL.key()).isEmpty()
         ? Extent.NONE
-        : of(settings, profiles, "").extent();
+        : of(settings, profiles).extent();
   }
 
   /**
@@ -41,41 +43,24 @@ public record StoreUse(Extent extent, Level level, Optional<String> notice) {
    *
    * @param profiles the active profiles, which help to detect the run mode and appear in the log
    *     message
-   * @param searched describes where the settings were looked for, for the warning that no URL is
-   *     set
    */
-  public static StoreUse of(SettingReader settings, List<String> profiles, String searched) {
-
+  public static StoreUse of(SettingReader settings, List<String> profiles) {
     Optional<String> url = settings.given(ConfigSetting.URL.key());
     if (url.isEmpty()) {
-      String reason = ConfigSetting.URL.key() + " is not set, profiles " + profiles;
-      boolean unexpected =
-          settings.given(ConfigSetting.SCHEMA_FILE.key()).isEmpty()
-              && !settings.isOff(ConfigSetting.ENABLED)
-              && RunMode.current(profiles) != RunMode.TEST;
-      return unexpected
-          ? off(
-              Level.WARNING,
-              reason
-                  + "; looked in "
-                  + searched
-                  + ". The application runs without stored values. Put the lines of"
-                  + " `holdfast application create --profiles ...` for an active profile there, or set "
-                  + ConfigSetting.ENABLED.key()
-                  + "=false")
-          : off(Level.INFO, reason);
+      return off(
+          lacksUrl(settings, profiles) ? Level.WARNING : Level.INFO,
+          ConfigSetting.URL.key() + " is not set, profiles " + profiles);
     }
     if (!settings.flag(ConfigSetting.ENABLED)) {
       return off(Level.INFO, ConfigSetting.ENABLED.key() + " is false, profiles " + profiles);
     }
-    boolean inTests =
-        settings.choice(ConfigSetting.IN_TESTS, "enabled", "disabled").equals("enabled");
+    boolean inTests = isOpenToTests(settings);
     boolean inDevMode =
         settings.choice(ConfigSetting.IN_DEV_MODE, "enabled", "read-only").equals("enabled");
     if (url.equals(Optional.ofNullable(System.getProperty(TEST_STORE)).map("etcd://"::concat))) {
       return new StoreUse(Extent.TEMPORARY, Level.INFO, Optional.empty());
     }
-    RunMode present = inTests && inDevMode ? RunMode.DEPLOYED : RunMode.current(profiles);
+    RunMode present = RunMode.current(profiles);
     if (present == RunMode.TEST && !inTests) {
       return off(
           Level.INFO,
@@ -88,25 +73,72 @@ public record StoreUse(Extent extent, Level level, Optional<String> notice) {
         : new StoreUse(Extent.FULL, Level.INFO, Optional.empty());
   }
 
+  /** Returns whether a test may use the store that these settings name. */
+  public static boolean isOpenToTests(SettingReader settings) {
+    return settings.given(ConfigSetting.IN_TESTS.key()).isEmpty()
+        ? settings.setByTest().test(ConfigSetting.URL.key())
+        : settings.choice(ConfigSetting.IN_TESTS, "enabled", "disabled").equals("enabled");
+  }
+
   /**
-   * Uses the store read-only, or not at all if the connection settings are invalid, as when a
-   * developer has no credentials. Sends no request.
+   * Fails the start of an application that would run on its packaged values because no URL is set.
+   *
+   * @param searched describes where the settings were looked for
+   * @param profilesWithUrl supplies the inactive profiles that are known to have a URL
+   * @throws IllegalStateException unless there is a URL, or the application needs none
+   */
+  public static void requireUrl(
+      SettingReader settings,
+      List<String> profiles,
+      String searched,
+      Supplier<SortedSet<String>> profilesWithUrl) {
+    if (lacksUrl(settings, profiles)) {
+      SortedSet<String> others = profilesWithUrl.get();
+      throw new IllegalStateException(
+          "%s is not set for the active profiles %s; looked in %s. %s. To run without the stored values, set %s=false"
+              .formatted(
+                  ConfigSetting.URL.key(),
+                  profiles,
+                  searched,
+                  others.isEmpty()
+                      ? "Set it there"
+                      : "Activate one of the profiles " + others + ", which have a URL",
+                  ConfigSetting.ENABLED.key()));
+    }
+  }
+
+  private static boolean lacksUrl(SettingReader settings, List<String> profiles) {
+    return settings.given(ConfigSetting.URL.key()).isEmpty()
+        && settings.given(ConfigSetting.SCHEMA_FILE.key()).isEmpty()
+        && !settings.isOff(ConfigSetting.ENABLED)
+        && !RunMode.isFrameworkDevMode()
+        && RunMode.current(profiles) != RunMode.TEST;
+  }
+
+  /**
+   * Uses the store read-only. The framework's own dev mode does not use it at all if the connection
+   * settings are invalid, as when a developer has no credentials. Sends no request.
    */
   private static StoreUse readOnly(String url, SettingReader settings) {
-    Properties properties = new Properties();
-    properties.putAll(SourceSettings.driverProperties(settings));
-    try {
-      Drivers.connect(url, properties).close();
-    } catch (InvalidUrlException unusable) {
-      return off(
-          Level.WARNING,
-          "dev mode continues without the stored values, because " + unusable.getMessage());
+    String cause = "the class path has a build's output, which counts as dev mode";
+    if (RunMode.isFrameworkDevMode()) {
+      cause = "this is dev mode";
+      Properties properties = new Properties();
+      properties.putAll(SourceSettings.driverProperties(settings));
+      try {
+        Drivers.connect(url, properties).close();
+      } catch (InvalidUrlException unusable) {
+        return off(
+            Level.WARNING,
+            "dev mode continues without the stored values, because " + unusable.getMessage());
+      }
     }
     return new StoreUse(
         Extent.READ_ONLY,
         Level.INFO,
         Optional.of(
-            "this is dev mode, so the application publishes no schema and joins no rollout; to change that, set "
+            cause
+                + ", so the application publishes no schema and joins no rollout; to change that, set "
                 + ConfigSetting.IN_DEV_MODE.key()
                 + "=enabled"));
   }

@@ -5,6 +5,7 @@ import io.holdfast.formats.rollout.Evidence;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -34,4 +35,10 @@ public interface EvidenceSource {
    * application has started.
    */
   Optional<Function<String, Evidence>> ofStored();
+
+  /**
+   * Returns the properties that would need a restart if they changed, stored or not. It may omit
+   * the settings of a framework, which the schema describes. Called only after startup.
+   */
+  Set<String> readOnce();
 }

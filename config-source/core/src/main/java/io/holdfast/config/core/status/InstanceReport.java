@@ -3,6 +3,7 @@ package io.holdfast.config.core.status;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.keys.Layers;
 import io.holdfast.config.core.log.Loggers;
+import io.holdfast.config.core.settings.ConfigSetting;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
@@ -16,6 +17,8 @@ import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.shared.internal.InstanceName;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.rollout.ErrorCounts;
+import io.holdfast.formats.rollout.ErrorRequest;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.rollout.RestartConsent;
@@ -41,6 +44,7 @@ import java.util.function.Supplier;
 public final class InstanceReport implements AutoCloseable {
   private static final System.Logger LOG = Loggers.named("internal.InstanceReport");
 
+  private static final Bytes REPORTS = Bytes.utf8(ReportKey.PREFIX);
   private static final int ENTRIES_MAX = 20;
   private static final int TEXT_MAX = 500;
   private static final int JOIN_ATTEMPTS = 2;
@@ -131,13 +135,19 @@ public final class InstanceReport implements AutoCloseable {
       Optional<ReportedStates> states,
       List<String> startFallback) {}
 
-  private record Content(State state, Participation participation) {}
+  private record Content(State state, Participation participation, Map<String, Object> errors) {}
 
   private final Connection connection;
+  private final OwnWrites writes;
   private final Names names;
+
+  /** The layers of the settings, which lack those of the stored list. */
   private final Layers layers;
+
+  private final Bytes listKey;
   private final LeasedWriter writer;
   private final ReportDelay delay = new ReportDelay();
+  private final ErrorCounter errors = new ErrorCounter();
   private volatile Optional<Running> running = Optional.empty();
   private volatile long startRevision;
   private volatile Applied applied = new Applied(Outcome.APPLIED, Optional.empty());
@@ -150,6 +160,7 @@ public final class InstanceReport implements AutoCloseable {
 
   // Accessed only by the writer's thread.
   private final StateSurvey survey = new StateSurvey();
+  private final ReadOnceNames readOnce;
   private Optional<State> lastSettled = Optional.empty();
   private Optional<Content> written = Optional.empty();
   private boolean warned;
@@ -170,7 +181,6 @@ public final class InstanceReport implements AutoCloseable {
   /**
    * Creates this instance's status report, which is first written once a revision is known.
    *
-   * @param layers the key prefixes that the application reads
    * @param settled returns false while a change is being applied; no new revision is reported
    *     meanwhile
    * @param evidence supplies the states of the properties, such as applied or overridden
@@ -179,9 +189,8 @@ public final class InstanceReport implements AutoCloseable {
    *     the last successful start
    */
   public InstanceReport(
-      Connection connection,
+      OwnWrites writes,
       Names names,
-      Layers layers,
       BooleanSupplier settled,
       Supplier<EvidenceSource> evidence,
       Supplier<Optional<ConfigSnapshot>> given,
@@ -190,11 +199,15 @@ public final class InstanceReport implements AutoCloseable {
     this.evidence = evidence;
     this.given = given;
     this.settled = settled;
-    this.connection = connection;
+    this.connection = writes.connection();
+    this.writes = writes;
     this.names = names;
-    this.layers = layers;
+    this.layers = writes.layers();
+    this.listKey = layers.listKey();
+    this.readOnce = new ReadOnceNames(layers.dialect());
     this.writer = new LeasedWriter(connection, "holdfast-config-report");
     writer.repeat(Duration.ofSeconds(1), this::turn, this::failed);
+    writer.every(Duration.ofSeconds(ErrorCounts.INTERVAL_SECONDS), errors::endInterval);
   }
 
   /**
@@ -203,13 +216,25 @@ public final class InstanceReport implements AutoCloseable {
    * ignored, so that writing one report does not cause another.
    */
   public void tookOver(WatchBatch batch) {
-    batch.events().stream()
-        .map(WatchEvent::keyValue)
-        .filter(changed -> layers.prefixes().stream().anyMatch(changed.key()::startsWith))
-        .filter(changed -> !changed.key().startsWith(Bytes.utf8(ReportKey.PREFIX)))
-        .mapToLong(KeyValue::modRevision)
-        .max()
-        .ifPresent(this::runs);
+    List<Bytes> prefixes = writes.layers().prefixes();
+    long latest = -1;
+    for (WatchEvent event : batch.events()) {
+      KeyValue changed = event.keyValue();
+      if (isConfiguration(changed.key(), prefixes)) {
+        latest = Math.max(latest, changed.modRevision());
+      }
+    }
+    if (latest >= 0) {
+      runs(latest);
+    }
+  }
+
+  private boolean isConfiguration(Bytes key, List<Bytes> prefixes) {
+    boolean read = key.equals(listKey);
+    for (Bytes prefix : prefixes) {
+      read |= key.startsWith(prefix);
+    }
+    return read && !key.startsWith(REPORTS);
   }
 
   /** Returns the delay before a new revision is reported. */
@@ -245,6 +270,20 @@ public final class InstanceReport implements AutoCloseable {
         new Applied(
             outcome,
             outcome.complete() ? Optional.empty() : applied.heldAt().or(() -> Optional.of(before)));
+  }
+
+  public OwnWrites writes() {
+    return writes;
+  }
+
+  public ErrorCounter errors() {
+    return errors;
+  }
+
+  /** Reports the counts of errors at once, because the leader compares those of one moment. */
+  public void answer(ErrorRequest request) {
+    errors.answer(request);
+    writer.hurry(this::turn, this::failed);
   }
 
   /** The application's name in the report's key. */
@@ -293,6 +332,9 @@ public final class InstanceReport implements AutoCloseable {
     // overwrite that.
     return writer.call(
         () -> {
+          if (!writes.applies(ConfigSetting.REPORT)) {
+            return Map.of();
+          }
           Rollouts.Joining joining =
               new Rollouts.Joining(
                   names.application(),
@@ -344,6 +386,7 @@ public final class InstanceReport implements AutoCloseable {
 
   /** Stops reporting, and leaves the report until its lease expires. */
   public void abandon() {
+    errors.stop();
     writer.abandon();
   }
 
@@ -362,7 +405,7 @@ public final class InstanceReport implements AutoCloseable {
     if (settled.getAsBoolean()) {
       lastSettled = seen.map(this::state);
     }
-    return lastSettled.map(state -> new Content(state, participation));
+    return lastSettled.map(state -> new Content(state, participation, errors.json()));
   }
 
   private State state(Running seen) {
@@ -378,8 +421,15 @@ public final class InstanceReport implements AutoCloseable {
   }
 
   private void turn() {
-    Optional<Content> now = content();
+    if (written
+        .flatMap(any -> given.get())
+        .filter(values -> readOnce.catchUp(values, evidence.get()))
+        .isPresent()) {
+      written = Optional.empty();
+    }
+    Optional<Content> now = writes.isRuledOut(ConfigSetting.REPORT) ? Optional.empty() : content();
     if (now.isPresent()
+        && writes.applies(ConfigSetting.REPORT)
         && !(writer.hasLease() && written.filter(last -> suffices(last, now.get())).isPresent())) {
       written = Optional.empty();
       write(json(now.get()));
@@ -390,11 +440,13 @@ public final class InstanceReport implements AutoCloseable {
 
   /**
    * Returns whether writing a new report can be skipped: nothing has changed, or the random delay
-   * of reports is still running. A change in rollout participation is never delayed.
+   * of reports is still running. What a rollout waits for is never delayed.
    */
   private boolean suffices(Content last, Content now) {
     return last.equals(now)
-        || (delay.remainingNanos() > 0 && last.participation().equals(now.participation()));
+        || (delay.remainingNanos() > 0
+            && last.participation().equals(now.participation())
+            && last.errors().equals(now.errors()));
   }
 
   private void write(String json) {
@@ -427,16 +479,13 @@ public final class InstanceReport implements AutoCloseable {
     if (failure.errorState() == ErrorState.LEASE_LOST) {
       writer.abandonLease();
     }
-    if (!warned) {
+    if (!writes.handlesDenial(failure, folder()) && !warned) {
       LOG.log(
           System.Logger.Level.WARNING,
           "this instance cannot report its revision under {0}; retrying, its configuration"
               + " is not affected: {1}",
           folder(),
-          failure.getMessage()
-              + (failure.errorState() == ErrorState.PERMISSION_DENIED
-                  ? ". Grant the permission with " + layers.grantCommand()
-                  : ""));
+          failure.getMessage());
     }
     warned = true;
   }
@@ -453,6 +502,11 @@ public final class InstanceReport implements AutoCloseable {
     }
     putArray(json, "rejected", now.outcome().published().entrySet(), InstanceReport::rejection);
     putArray(json, "restartRequired", now.outcome().restartRequired(), InstanceReport::shortened);
+    now.states()
+        .flatMap(started -> given.get())
+        .map(values -> readOnce.of(values, evidence.get()))
+        .filter(found -> !found.isEmpty())
+        .ifPresent(found -> json.put("readOnce", found));
     putArray(json, "startFallback", now.startFallback(), InstanceReport::shortened);
     if (!now.evidence().isEmpty()) {
       putEvidence(json, now.evidence());
@@ -467,6 +521,7 @@ public final class InstanceReport implements AutoCloseable {
       json.put("labels", names.labels());
     }
     putArray(json, "rollouts", content.participation().results(), InstanceReport::result);
+    content.participation().id().ifPresent(id -> json.put("errors", content.errors()));
     content.participation().restart().ifPresent(answer -> json.put("restart", restart(answer)));
     return JsonText.of(json);
   }
@@ -490,7 +545,7 @@ public final class InstanceReport implements AutoCloseable {
   }
 
   private List<String> prefixes() {
-    return layers.prefixes().stream().map(Bytes::asUtf8).toList();
+    return writes.layers().prefixes().stream().map(Bytes::asUtf8).toList();
   }
 
   private static Object result(RunResult result) {
@@ -555,6 +610,7 @@ public final class InstanceReport implements AutoCloseable {
   /** Deletes the report if the store responds at once; otherwise it expires with its lease. */
   @Override
   public void close() {
+    errors.stop();
     writer.close();
   }
 }

@@ -81,6 +81,12 @@ public final class LeasedWriter implements AutoCloseable {
         () -> take(turn, listener), delay.toMillis(), TURN_MILLIS, TimeUnit.MILLISECONDS);
   }
 
+  /** Runs a task that needs no store at a fixed rate, even during the backoff after a failure. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The task handles its own failures.
+  void every(Duration period, Runnable task) {
+    executor.scheduleAtFixedRate(task, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
   /**
    * Runs the periodic task once now on the writer's thread, even during the backoff after a
    * failure.

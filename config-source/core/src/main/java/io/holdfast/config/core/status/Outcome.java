@@ -16,8 +16,8 @@ import java.util.function.UnaryOperator;
  * @param published the entries of {@code rejected}, with reasons that reveal nothing of a value.
  *     Status reports and health checks show these, because their readers may have no permission to
  *     read the values
- * @param restartRequired the changed properties that are read only at startup
- * @param complete whether no part of the application keeps a value of an earlier revision
+ * @param restartRequired the changed properties that take effect only at the next start
+ * @param complete whether every value is in effect, apart from those that need a restart
  * @param startable whether the application's beans could be created with this revision's values
  */
 public record Outcome(

@@ -148,6 +148,63 @@ class ChangeLoopTest {
     assertTrue(outcome.complete());
   }
 
+  @Test
+  void aPropertyThatNeedsARestartChangesNowhereUntilItsReaderHasGone() {
+    FakeTarget field = add("field", Kind.CONVERTER, values -> true, "directory", "size");
+    adapter.readOnce.add("directory");
+
+    apply(Map.of("directory", "new", "size", "1"));
+    apply(Map.of("size", "2"));
+
+    assertEquals(Map.of("size", "2"), visible());
+    assertEquals(Map.of("size", "2"), field.values);
+    assertEquals(Set.of("directory"), outcome.restartRequired());
+    assertTrue(outcome.complete() && outcome.startable());
+
+    adapter.readOnce.clear();
+    loop.apply(result -> outcome = result.outcome());
+    assertEquals(Map.of("directory", "new", "size", "2"), field.values);
+    assertEquals(Outcome.APPLIED, outcome);
+  }
+
+  @Test
+  void aValueThatNeedsARestartIsStillValidated() {
+    add("field", Kind.CONVERTER, values -> false, "directory");
+    adapter.readOnce.add("directory");
+
+    apply(Map.of("directory", "invalid"));
+
+    assertEquals(Set.of("field"), outcome.rejected().keySet());
+    assertEquals(Set.of(), outcome.restartRequired());
+    assertFalse(outcome.startable());
+  }
+
+  @Test
+  void whatIsInvalidWithoutAHeldBackValueWaitsForTheRestartToo() {
+    add("range", Kind.CONVERTER, values -> values.size() == 2, "min", "max");
+    adapter.readOnce.addAll(Set.of("max", "hosts[0]"));
+
+    apply(Map.of("min", "5", "max", "9", "hosts[0]", "a", "hosts[1]", "b", "greeting", "hello"));
+
+    assertEquals(Map.of("greeting", "hello"), visible());
+    assertEquals(Set.of("min", "max", "hosts[0]", "hosts[1]"), outcome.restartRequired());
+    assertEquals(Map.of(), outcome.rejected());
+  }
+
+  @Test
+  void aRestartThatOnlyTheCommitRevealsUndoesTheProperty() {
+    FakeTarget bean = add("bean", Kind.REFRESHED_BEAN, values -> true, "url", "size");
+    add("limit", Kind.SETTER, values -> false, "max");
+    adapter.readOnceUnnoticed.add("url");
+    duringNextCommit(() -> write(Map.of("greeting", "hello")));
+
+    apply(Map.of("url", "new", "size", "1", "max", "9"));
+
+    assertEquals(Map.of("size", "1", "greeting", "hello"), visible());
+    assertEquals(Map.of("size", "1"), bean.values);
+    assertEquals(Set.of("url"), outcome.restartRequired());
+  }
+
   private FakeTarget add(
       String name, Kind kind, Predicate<Map<String, String>> isValid, String... inputs) {
     FakeTarget target = new FakeTarget(name, kind, Set.of(inputs), isValid);

@@ -32,6 +32,12 @@ final class FakeAdapter implements Adapter {
   BiConsumer<Snapshots, Round> beforePublication = (candidate, round) -> {};
   Outcome otherProblems = Outcome.APPLIED;
 
+  /** The properties that startup code has read. */
+  final Set<String> readOnce = new HashSet<>();
+
+  /** Those for which only a commit shows that. */
+  final Set<String> readOnceUnnoticed = new HashSet<>();
+
   /** What lookups see. */
   Snapshots visible;
 
@@ -63,6 +69,9 @@ final class FakeAdapter implements Adapter {
     for (FakeTarget target : concerned(changed, Set.of(Kind.CONVERTER))) {
       ask(target, candidate, changed, round);
     }
+    changed.stream()
+        .filter(readOnce::contains)
+        .forEach(name -> round.requireRestart(name, Set.of("startup code")));
     during.accept(Step.PREPARE);
     return () -> {
       trace.add("publish " + FakeTarget.readAll(candidate));
@@ -93,6 +102,12 @@ final class FakeAdapter implements Adapter {
       public void recreate(Round round) {
         assertTrue(inContext && !exclusive, "creates beans while nobody else may set targets");
         update(Set.of(Kind.REFRESHED_BEAN), published, changed, round);
+        for (String name : changed) {
+          if (readOnceUnnoticed.remove(name)) {
+            readOnce.add(name);
+            round.requireRestart(name, Set.of("startup code"));
+          }
+        }
         during.accept(Step.RECREATE);
       }
     };

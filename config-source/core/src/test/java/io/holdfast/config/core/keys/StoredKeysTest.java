@@ -1,12 +1,15 @@
 package io.holdfast.config.core.keys;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +43,21 @@ class StoredKeysTest {
         layers.place(Bytes.utf8("config/shop/a/b")));
     assertEquals(Optional.empty(), layers.place(Bytes.utf8("config/shop/")));
     assertEquals(Optional.empty(), layers.place(Bytes.utf8("config/other/a")));
+  }
+
+  @Test
+  void layersFollowTheStoredListAndParseItOnlyWhenItChanges() {
+    Layers own = Layers.of("config/", Optional.of("shop"), List.of(), List.of());
+    AtomicReference<SourceKeys> source = new AtomicReference<>(SourceKeys.NONE);
+    Supplier<Layers> following = own.following(source::get);
+    assertSame(own, following.get());
+    for (String list : List.of("db", "db,mail", "db,db", "")) {
+      source.set(SourceKeys.of(List.of(new KeyValue(own.listKey(), Bytes.utf8(list), 1, 1, 1, 0))));
+      assertEquals(own.listedIn(source.get()), following.get());
+      assertSame(following.get(), following.get());
+    }
+    source.set(SourceKeys.NONE);
+    assertSame(own, following.get());
   }
 
   private ConfigSnapshot listed(StoredKeys keys, String document, ConfigSnapshot saved) {

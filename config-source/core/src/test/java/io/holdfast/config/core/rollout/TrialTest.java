@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -66,6 +67,11 @@ class TrialTest {
         @Override
         public boolean reads(Bytes key) {
           return key.startsWith(Bytes.utf8("config/shop/"));
+        }
+
+        @Override
+        public Optional<Future<?>> loadLayers(String run, List<KeyChange> changes) {
+          return Optional.empty();
         }
 
         @Override

@@ -22,13 +22,14 @@ class RestartSettingsTest {
 
   @Test
   void itIsOffByDefaultAndRequiresReports() {
-    assertEquals(Optional.empty(), read(Map.of("report", "true")));
-    assertThrows(IllegalArgumentException.class, () -> read(Map.of("restart", "exit")));
+    assertEquals(Optional.empty(), read(Map.of()));
+    assertThrows(
+        IllegalArgumentException.class, () -> read(Map.of("restart", "exit", "report", "false")));
   }
 
   @Test
   void itIsRefusedInATestAndUnderAnUnknownClassLoader() throws Exception {
-    RestartSettings settings = read(Map.of("report", "true", "restart", "exit")).orElseThrow();
+    RestartSettings settings = read(Map.of("restart", "exit")).orElseThrow();
     assertEquals(Optional.of("this is a test"), settings.refusal());
 
     FutureTask<Optional<String>> inServer = new FutureTask<>(settings::refusal);

@@ -17,7 +17,7 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * @param frames the two innermost stack frames that belong neither to the Config implementation,
  *     nor to the CDI container, nor to the JDK
  * @param nested whether the property is looked up to expand an expression in another property's
- *     value
+ *     value, or a mapping's member is called by a default method
  */
 record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
   /** Why a property is looked up. */
@@ -44,7 +44,9 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
      * change.
      */
     RELOAD,
-    /** A lookup while creating a bean that is recreated at a change. */
+    /**
+     * A lookup by code that runs again at a change, such as the creation of a refresh-scoped bean.
+     */
     REFRESH,
     OTHER
   }
@@ -66,7 +68,8 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
     "io.openliberty.microprofile.config.",
     "fish.payara.microprofile.config.",
     "fish.payara.nucleus.microprofile.config.",
-    "io.holdfast.config.internal.evidence."
+    "io.holdfast.config.internal.evidence.",
+    "io.holdfast.config.internal.mapping."
   };
 
   private static final String[] CONTAINERS = {"io.quarkus.arc.", "org.jboss.weld."};
@@ -90,11 +93,71 @@ record Caller(Purpose purpose, List<StackFrame> frames, boolean nested) {
     "org.jboss.weld.bean.ContextualInstanceStrategy$ApplicationScoped"
   };
 
+  /** The container classes that create request-scoped beans. */
+  private static final String[] REQUEST_CONTEXTS = {
+    "io.quarkus.arc.impl.RequestContext",
+    "io.quarkus.arc.impl.CurrentManagedContext",
+    "org.jboss.weld.bean.ContextualInstanceStrategy$Caching"
+  };
+
+  private static List<StackFrame> stack() {
+    return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+        .walk(frames -> frames.limit(FRAMES_MAX).toList());
+  }
+
+  /** Finds the caller of a live mapping's method. Its facade and default methods are skipped. */
+  static Caller ofMappingCall() {
+    List<StackFrame> stack = stack();
+    List<StackFrame> outer =
+        stack.stream()
+            .dropWhile(
+                frame ->
+                    isMachinery(frame)
+                        || frame.getDeclaringClass().isInterface()
+                        || frame.getDeclaringClass().isSynthetic())
+            .toList();
+    List<StackFrame> callers =
+        outer.stream()
+            .filter(frame -> !isMachinery(frame) && !isContainer(frame))
+            .limit(2)
+            .toList();
+    boolean checks =
+        callers.isEmpty() || isIn(callers.get(0), CHECKS) || stack.stream().anyMatch(Caller::maps);
+    boolean nested =
+        stack.subList(0, stack.size() - outer.size()).stream()
+            .anyMatch(frame -> frame.getDeclaringClass().isInterface());
+    return new Caller(checks ? Purpose.CHECK : occasionOfCall(outer), callers, nested);
+  }
+
+  /**
+   * Also counts the initialization of a dependent bean or a servlet as running once, unless it is
+   * part of a request-scoped bean.
+   */
+  private static Purpose occasionOfCall(List<StackFrame> frames) {
+    boolean initializes = false;
+    for (StackFrame frame : frames) {
+      Purpose purpose = occasion(List.of(frame));
+      if (purpose != Purpose.OTHER) {
+        return purpose;
+      } else if (isIn(frame, REQUEST_CONTEXTS)) {
+        initializes = false;
+      } else if (!isMachinery(frame) && !isContainer(frame)) {
+        if (BeanMethods.isConfigSetter(frame)) {
+          return Purpose.REFRESH;
+        }
+        initializes |= BeanMethods.initializes(frame);
+      } else {
+        // Quarkus also injects a constructor without @Inject. It calls it from a generated class.
+        initializes |=
+            frame.getClassName().endsWith("_Bean") && frame.getMethodName().equals("create");
+      }
+    }
+    return initializes ? Purpose.ONCE : Purpose.OTHER;
+  }
+
   /** Finds the caller of the current lookup by walking the stack, which takes some microseconds. */
   static Caller find() {
-    List<StackFrame> stack =
-        StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-            .walk(frames -> frames.limit(FRAMES_MAX).toList());
+    List<StackFrame> stack = stack();
     // Find the outermost call of a Config; the frames above it are interceptors, sources and
     // converters.
     int entry = stack.size() - 1;

@@ -72,6 +72,11 @@ public final class RawValues {
     return find(config, name).map(ConfigValue::getValue);
   }
 
+  /** Whether a source has a value, which may be empty or impossible to expand. */
+  public static boolean isSet(Config config, String name) {
+    return find(config, name).map(value -> value.getRawValue() != null).orElse(true);
+  }
+
   /** Whether the value refers to other properties. */
   public static boolean hasExpression(Config config, String name) {
     return find(config, name)

@@ -1,6 +1,8 @@
 package io.holdfast.config.internal.evidence;
 
 import io.holdfast.config.core.apply.Facts;
+import java.util.List;
+import java.util.Set;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -9,6 +11,25 @@ import org.eclipse.microprofile.config.Config;
  */
 public interface Readers {
   Config config();
+
+  /** Returns the property names and mapping prefixes in the application's own code. */
+  default Set<String> declaredNames() {
+    return Set.of();
+  }
+
+  /**
+   * Returns whether some code would miss a change of the property.
+   *
+   * @param observed the code that was seen to look it up once
+   */
+  default boolean readsOnce(String name, List<Reads.Reader> observed) {
+    return !observed.isEmpty();
+  }
+
+  /** Returns the settings of the runtime that this library applies live, as patterns. */
+  default List<String> liveSettings() {
+    return List.of();
+  }
 
   default boolean isFixedAtBuildTime(String name) {
     return false;

@@ -1,5 +1,6 @@
 package io.holdfast.config.internal.evidence;
 
+import io.holdfast.config.core.ChangeTeller;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.ProfileNames;
@@ -72,8 +73,9 @@ public final class Reads {
    * @param framework whether the code belongs to a runtime or framework, and not to the application
    * @param mapping whether the code read the property to build a config mapping, which may be
    *     rebuilt when the configuration changes
+   * @param assumed whether the lookup was attributed to the runtime without examining the stack
    */
-  public record Reader(String title, boolean framework, boolean mapping) {}
+  public record Reader(String title, boolean framework, boolean mapping, boolean assumed) {}
 
   /** The values in effect, and a sequence number that starts at 1 and grows with each change. */
   private record Version(long number, ConfigSnapshot snapshot) {}
@@ -136,7 +138,8 @@ public final class Reads {
   private final Map<String, Site> sites = new ConcurrentHashMap<>();
   private final AtomicInteger absentBytes = new AtomicInteger();
   private final boolean quarkus;
-  private final Runnable onRepeated;
+  final Runnable onRepeated;
+  private final AtomicInteger period = new AtomicInteger();
 
   private volatile Version version = new Version(1, ConfigSnapshot.EMPTY);
   private volatile Phase phase = Phase.UNKNOWN;
@@ -148,8 +151,7 @@ public final class Reads {
    * application.
    *
    * @param quarkus whether the application runs on Quarkus
-   * @param onRepeated called when code that seemed to read a changed property only once reads it
-   *     again
+   * @param onRepeated called when code that seemed to read a property only once reads it again
    */
   public Reads(boolean quarkus, Runnable onRepeated) {
     this.quarkus = quarkus;
@@ -159,7 +161,7 @@ public final class Reads {
   /** Looks up a property and records the lookup. Returns null if the snapshot does not have it. */
   public StoredProperty lookUp(String name, ConfigSnapshot snapshot) {
     Name known = names.get(name);
-    if (known != null && !known.examined) {
+    if (known != null && !known.examined && !mayReadAgain(known)) {
       Found found = known.found;
       if (found == null || !found.refersTo(snapshot.properties())) {
         found = new Found(snapshot, name);
@@ -172,6 +174,11 @@ public final class Reads {
       examine(name, property, snapshot);
     }
     return property;
+  }
+
+  /** Returns whether this may be an observer that repeats a one-time read, amid other lookups. */
+  private static boolean mayReadAgain(Name known) {
+    return ChangeTeller.isTelling() && !known.readings.isEmpty() && known.walks.get() > 0;
   }
 
   /**
@@ -219,7 +226,7 @@ public final class Reads {
       case RELOAD -> repeated(name, known, caller, number);
       case OTHER -> {
         if (phase != Phase.STARTED) {
-          Time time = starter.refersTo(Thread.currentThread()) ? Time.START : Time.BESIDE_START;
+          Time time = isStarter() ? Time.START : Time.BESIDE_START;
           readOnce(name, known, caller, time, number, value);
         }
         if (phase == Phase.STARTED || (phase == Phase.UNKNOWN && known.changedAt > 0)) {
@@ -243,7 +250,7 @@ public final class Reads {
         });
   }
 
-  private Site site(Caller caller) {
+  Site site(Caller caller) {
     String key = caller.key();
     Site site = sites.get(key);
     if (site != null) {
@@ -259,6 +266,10 @@ public final class Reads {
     Site site = site(caller);
     if (!caller.nested() && (time == Time.ONCE || known.changedAt == 0)) {
       site.hasRead(name);
+    }
+    if (phase != Phase.STARTED) {
+      // Startup code that waits for a value keeps the last one that it reads.
+      known.drop(one -> one.site.equals(site) && one.time == time && one.version < number);
     }
     known.add(new Reading(site, time, false, number, value));
   }
@@ -301,7 +312,7 @@ public final class Reads {
       // reads it again. No such code is left to check.
       known.examined = false;
     }
-    if (dropped && known.changedAt > 0 && phase != Phase.UNKNOWN) {
+    if (dropped && phase != Phase.UNKNOWN) {
       onRepeated.run();
     }
   }
@@ -330,6 +341,30 @@ public final class Reads {
     starter = new WeakReference<>(Thread.currentThread());
     phase = Phase.STARTING;
     names.values().forEach(Name::examineAgain);
+    period.incrementAndGet();
+  }
+
+  /**
+   * Has the callers of the next lookups of these names determined, and those of the next calls of
+   * all mappings. They may show that a property needs no restart after all.
+   */
+  public void examineAgain(Collection<String> properties) {
+    properties.stream().flatMap(this::entries).forEach(Name::examineAgain);
+    period.incrementAndGet();
+  }
+
+  /** Returns a number that changes whenever the calls of mappings must be examined again. */
+  int period() {
+    return period.get();
+  }
+
+  boolean hasStarted() {
+    return phase == Phase.STARTED;
+  }
+
+  /** Returns whether this thread starts the application. */
+  boolean isStarter() {
+    return starter.refersTo(Thread.currentThread());
   }
 
   public boolean isStarting() {
@@ -353,6 +388,7 @@ public final class Reads {
   public void started() {
     phase = Phase.STARTED;
     names.values().forEach(Name::examineAgain);
+    period.incrementAndGet();
   }
 
   /**
@@ -397,6 +433,11 @@ public final class Reads {
     return known == null ? 0 : known.changedAt;
   }
 
+  /** Returns the names for which {@link #wasReadOnce} is true. */
+  public List<String> namesReadOnce() {
+    return names.keySet().stream().filter(this::wasReadOnce).toList();
+  }
+
   /**
    * Returns whether some code has looked up the property once, and is not expected to repeat that.
    */
@@ -434,17 +475,17 @@ public final class Reads {
    * this property did not exist yet.
    *
    * @param since the sequence number of that change, as returned by {@link #changedAt}
-   * @param anyValue whether to include code that read the same value that is now in effect
+   * @param anyValue whether to include code that read the same value that {@code values} has
    */
-  public List<Reader> readersOf(String name, long since, boolean anyValue) {
-    Optional<String> value = version.snapshot.property(name).map(StoredProperty::value);
+  public List<Reader> readersOf(String name, long since, boolean anyValue, ConfigSnapshot values) {
+    Optional<String> value = values.property(name).map(StoredProperty::value);
     List<Reading> own =
         Optional.ofNullable(names.get(name)).map(one -> one.readings).orElse(List.of());
     Stream<Reader> readers =
         entries(name)
             .flatMap(known -> known.readings.stream())
             .filter(reading -> reading.time == Time.ONCE || phase != Phase.UNKNOWN)
-            .filter(reading -> reading.version < since && !reading.site.onlyLists(name))
+            .filter(reading -> reading.version < since && !reading.site.discards(name))
             .filter(reading -> anyValue || !own.contains(reading) || !reading.value.equals(value))
             .map(reading -> reader(reading.site, reading.mapping));
     Stream<Reader> listers =
@@ -471,13 +512,17 @@ public final class Reads {
 
   private static Reader reader(Site site, boolean mapping) {
     boolean framework = site.isOfFramework();
-    return new Reader(framework && mapping ? RUNTIME.title() : site.title(), framework, mapping);
+    return new Reader(
+        framework && mapping ? RUNTIME.title() : site.title(),
+        framework,
+        mapping,
+        site.equals(RUNTIME));
   }
 
   private Stream<Name> entries(String name) {
-    return Stream.of(name, ListNames.root(name))
-        .distinct()
-        .map(names::get)
-        .filter(Objects::nonNull);
+    String list = ListNames.root(name);
+    return list.equals(name)
+        ? Stream.ofNullable(names.get(name))
+        : Stream.of(names.get(name), names.get(list)).filter(Objects::nonNull);
   }
 }

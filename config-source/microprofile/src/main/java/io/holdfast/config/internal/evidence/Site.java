@@ -1,14 +1,15 @@
 package io.holdfast.config.internal.evidence;
 
 import io.holdfast.config.core.classfile.ClassFile;
+import io.holdfast.config.core.classfile.LogStatements;
 import java.io.File;
 import java.lang.ref.WeakReference;
 import java.security.CodeSource;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.Config;
 
@@ -43,8 +44,13 @@ public final class Site {
    * @param lists whether the code iterates over the Config's property names
    * @param prefixes the string constants, such as {@code db.}, by which it filters those names
    * @param lookups the Config lookups in the code
+   * @param methods the method of each frame, with its overloads and lambdas
    */
-  private record Code(boolean lists, List<String> prefixes, List<ClassFile.Lookup> lookups) {}
+  private record Code(
+      boolean lists,
+      List<String> prefixes,
+      List<ClassFile.Lookup> lookups,
+      List<List<ClassFile.Code>> methods) {}
 
   private final List<Frame> frames;
   private final String title;
@@ -75,14 +81,20 @@ public final class Site {
     if (!VENDOR.matcher(type.getName()).matches()) {
       return false;
     }
+    // The class is in a package of a runtime's vendor, such as io.quarkus, but so are the vendors'
+    // sample applications. In an uber-jar, the package name alone decides.
+    return !isInApplication(type);
+  }
+
+  /**
+   * Returns whether a class was loaded from a location that is typical of application code, and not
+   * from the directory of the MicroProfile Config API. False for all classes of an uber-jar.
+   */
+  public static boolean isInApplication(Class<?> type) {
     String location = locationOf(type);
     String mainJar = System.getProperty("java.class.path", "").split(File.pathSeparator, 2)[0];
-    // The class is in a package of a runtime's vendor, such as io.quarkus, but so are the vendors'
-    // sample applications. It counts as framework code if it was loaded from the same directory as
-    // the MicroProfile Config API, or from a location that is not typical of application code. In
-    // an uber-jar all classes share one directory, so the package name alone decides.
-    return directoryOf(location).equals(directoryOf(locationOf(Config.class)))
-        || !(APPLICATION.matcher(location).matches()
+    return !directoryOf(location).equals(directoryOf(locationOf(Config.class)))
+        && (APPLICATION.matcher(location).matches()
             || (mainJar.endsWith(".jar") && location.endsWith("/" + new File(mainJar).getName())));
   }
 
@@ -134,6 +146,27 @@ public final class Site {
         && code().prefixes().isEmpty()
         && commonPrefix.orElse("").isEmpty()
         && code().lookups().stream().noneMatch(lookup -> lookup.name().equals(name));
+  }
+
+  /** Returns whether this call site keeps nothing of its lookups of a property. */
+  boolean discards(String name) {
+    return onlyLists(name) || onlyLogs(step -> step.isText(name));
+  }
+
+  /**
+   * Returns whether this call site only logs what it reads with such steps, or is a getter whose
+   * result its caller only logs.
+   */
+  boolean onlyLogs(Predicate<ClassFile.Step> read) {
+    if (isOfFramework()) {
+      return false;
+    }
+    List<List<ClassFile.Code>> methods = code().methods();
+    return LogStatements.containAll(methods.get(0), read)
+        || (methods.size() > 1
+            && LogStatements.areGetters(methods.get(0))
+            && LogStatements.containAll(
+                methods.get(1), step -> step.isCall() && step.name().equals(frames.get(0).method)));
   }
 
   /**
@@ -192,19 +225,23 @@ public final class Site {
 
   private synchronized Code code() {
     if (code.isEmpty()) {
-      List<ClassFile.Code> methods = new ArrayList<>();
-      for (Frame frame : frames) {
-        Optional.ofNullable(frame.type.get())
-            .flatMap(ClassFile::of)
-            .ifPresent(file -> methods.addAll(file.family(frame.method)));
-      }
+      List<List<ClassFile.Code>> byFrame = frames.stream().map(Site::methodsOf).toList();
+      List<ClassFile.Code> methods = byFrame.stream().flatMap(List::stream).toList();
       code =
           Optional.of(
               new Code(
                   methods.stream().anyMatch(ClassFile.Code::listsNames),
                   methods.stream().flatMap(method -> method.prefixes().stream()).toList(),
-                  methods.stream().flatMap(method -> method.lookups().stream()).toList()));
+                  methods.stream().flatMap(method -> method.lookups().stream()).toList(),
+                  byFrame));
     }
     return code.get();
+  }
+
+  private static List<ClassFile.Code> methodsOf(Frame frame) {
+    return Optional.ofNullable(frame.type.get())
+        .flatMap(ClassFile::of)
+        .map(file -> file.family(frame.method))
+        .orElse(List.of());
   }
 }

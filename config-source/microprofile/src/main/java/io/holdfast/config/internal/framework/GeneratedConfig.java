@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,28 +17,26 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
 
 /**
  * Recovers the names of Quarkus's build-time settings from the class that Quarkus generates to
  * recognize unknown properties; their mappings do not exist at run time. The class has a method for
  * each prefix, which compares the next name segment with string constants, so the names are found
- * by trying each constant.
+ * by trying the constants of each method.
  */
 public final class GeneratedConfig {
   private static final String NAME = "io.quarkus.runtime.generated.Config";
   private static final String ITERATOR = "io.quarkus.runtime.configuration.NameIterator";
   private static final String ROOT_METHOD = "isMapped";
   private static final String NO_SEGMENT = "_";
-
-  /**
-   * Matches a string in a class file's constant pool that could be a segment of a property name. It
-   * starts with the tag byte 1 and a two-byte length. Group 1 is the low byte of the length, and
-   * group 2 the text.
-   */
-  private static final Pattern CONSTANT = Pattern.compile("(?s)\\x01\\x00(?=(.)([a-z0-9-]++))");
+  private static final int VERSION_OFFSET = 4;
+  private static final Pattern SEGMENT = Pattern.compile("[a-z0-9-]++");
 
   private final Class<?> generated;
 
@@ -110,7 +108,10 @@ public final class GeneratedConfig {
   }
 
   private record Search(
-      Set<String> segments, Constructor<?> iterator, Predicate<String> whole, List<String> names) {
+      Map<String, SortedSet<String>> segments,
+      Constructor<?> iterator,
+      Predicate<String> whole,
+      List<String> names) {
     boolean isMapped(Method method, String segment) throws ReflectiveOperationException {
       return (Boolean) method.invoke(null, iterator.newInstance(segment));
     }
@@ -120,7 +121,7 @@ public final class GeneratedConfig {
       throws ReflectiveOperationException {
     method.setAccessible(true);
     boolean anyKey = search.isMapped(method, NO_SEGMENT);
-    for (String segment : search.segments()) {
+    for (String segment : search.segments().get(method.getName())) {
       Method next = methods.get((method.getName() + "$" + segment).replace('-', '_'));
       if (next == null) {
         if (segment.equals("*") ? anyKey : !anyKey && search.isMapped(method, segment)) {
@@ -135,24 +136,50 @@ public final class GeneratedConfig {
   }
 
   /**
-   * Returns the candidates for the segments of Quarkus's property names, such as {@code http} and
-   * {@code port}. They are {@code *} and the string constants in the class file of {@code
-   * io.quarkus.runtime.generated.Config}, so a few are not really segments.
+   * Returns the candidates for the next segment of a property name, such as {@code http} and {@code
+   * port}, by the name of the method that examines it. They are {@code *} and the string constants
+   * in that method.
    */
-  private SortedSet<String> segments() throws IOException {
+  private Map<String, SortedSet<String>> segments() throws IOException {
+    byte[] content;
     try (InputStream file = generated.getResourceAsStream("Config.class")) {
       if (file == null) {
         throw new FileNotFoundException(NAME);
       }
-      SortedSet<String> segments = new TreeSet<>(Set.of("*"));
-      Matcher found =
-          CONSTANT.matcher(new String(file.readAllBytes(), StandardCharsets.ISO_8859_1));
-      while (found.find()) {
-        if (found.group(1).charAt(0) == found.group(2).length()) {
-          segments.add(found.group(2));
-        }
+      content = file.readAllBytes();
+    }
+    // ASM refuses the version of a later Java release, although the format rarely changes.
+    ByteBuffer.wrap(content).putInt(VERSION_OFFSET, Opcodes.V17);
+    Map<String, SortedSet<String>> segments = new HashMap<>();
+    ClassVisitor collector =
+        new ClassVisitor(Opcodes.ASM9) {
+          @Override
+          public MethodVisitor visitMethod(
+              int access, String name, String descriptor, String signature, String[] exceptions) {
+            return name.startsWith(ROOT_METHOD)
+                ? new Constants(segments.computeIfAbsent(name, unused -> new TreeSet<>()))
+                : null;
+          }
+        };
+    new ClassReader(content).accept(collector, ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+    return segments;
+  }
+
+  /** Collects the candidates of one method. */
+  private static final class Constants extends MethodVisitor {
+    private final Set<String> segments;
+
+    Constants(Set<String> segments) {
+      super(Opcodes.ASM9);
+      this.segments = segments;
+      segments.add("*");
+    }
+
+    @Override
+    public void visitLdcInsn(Object value) {
+      if (value instanceof String text && SEGMENT.matcher(text).matches()) {
+        segments.add(text);
       }
-      return segments;
     }
   }
 }

@@ -49,7 +49,12 @@ public record SmallRyeMappings(SmallRyeConfig config, Method build, Method all) 
    */
   public boolean has(Class<?> type, String prefix) {
     return call(all).values().stream()
-        .anyMatch(byPrefix -> type.isInstance(unwrapped(byPrefix.get(prefix))));
+        .anyMatch(byPrefix -> type.isInstance(unwrapped(byPrefix.getOrDefault(prefix, null))));
+  }
+
+  /** Returns the Config's own modifiable map of its mapping instances, by class and prefix. */
+  public Map<Class<?>, Map<String, Object>> registry() {
+    return call(all);
   }
 
   /** Calls the action with the class and prefix of each mapping instance of the Config. */
@@ -142,8 +147,13 @@ public record SmallRyeMappings(SmallRyeConfig config, Method build, Method all) 
     return method;
   }
 
+  /** Clones the former map where possible, because its class may be that of live mappings. */
+  @SuppressWarnings("unchecked") // A clone has the type of its original.
   private static Map<String, Object> joined(Map<String, Object> former, Map<String, Object> later) {
-    Map<String, Object> both = new HashMap<>(former);
+    Map<String, Object> both =
+        former instanceof HashMap<String, Object> map
+            ? (Map<String, Object>) map.clone()
+            : new HashMap<>(former);
     both.putAll(later);
     return both;
   }

@@ -55,7 +55,7 @@ final class Declarations {
     // not in an injection point's.
     Optional<String> literal = value.defaultValue().map(Declarations::literal);
     add(
-        PropertyPath.of(value.name(), value).with(Flag.OPTIONAL, value.lazy()),
+        PropertyPath.of(value.name(), value).with(Flag.ON_DEMAND, value.lazy()),
         value.type(),
         new Member(value.type(), Optional.empty(), literal));
   }

@@ -29,10 +29,11 @@ final class HelidonMetadata {
   private static final String RESOURCE = "META-INF/helidon/config-metadata.json";
 
   /**
-   * The marker interface of Helidon types with a generated builder, which converts every option.
-   * Other types may skip some options.
+   * The marker interfaces of Helidon types with a generated builder, which converts every option.
+   * Other types may skip some options. Helidon 4.4's metadata names only the type that is built.
    */
-  private static final String GENERATED = "io.helidon.builder.api.Prototype$Api";
+  private static final List<String> GENERATED =
+      List.of("io.helidon.builder.api.Prototype$Api", "io.helidon.builder.api.RuntimeType$Api");
 
   /**
    * The prefixes that Helidon MP reads, each mapped to the CDI extension that reads it. The
@@ -145,9 +146,9 @@ final class HelidonMetadata {
   }
 
   private boolean isGenerated(String type) {
-    return load(GENERATED)
-        .flatMap(marker -> load(type).filter(marker::isAssignableFrom))
-        .isPresent();
+    return GENERATED.stream()
+        .flatMap(name -> load(name).stream())
+        .anyMatch(marker -> load(type).filter(marker::isAssignableFrom).isPresent());
   }
 
   private Optional<Class<?>> load(String name) {

@@ -13,6 +13,8 @@ import org.eclipse.microprofile.config.Config;
  */
 final class Interceptors {
   private static final String HELIDON_FILTER = "io.helidon.config.mp.spi.MpConfigFilter";
+  private static final String HELIDON_DECRYPTION =
+      "io[.]helidon[.]config[.](encryption[.].*|mp[.]MpEncryptionFilter)";
   private static final String NO_EXPRESSIONS = "property expressions are disabled";
 
   private static final String REMEDY =
@@ -55,7 +57,7 @@ final class Interceptors {
               Class.forName(HELIDON_FILTER, false, config.getClass().getClassLoader()))
           .stream()
           .map(filter -> filter.type().getName())
-          .filter(name -> !name.startsWith("io.helidon.config.encryption."))
+          .filter(name -> !name.matches(HELIDON_DECRYPTION))
           .filter(name -> !isPassive(config, name))
           .findFirst()
           .map(name -> "the application has the config filter " + name + REMEDY)

@@ -27,11 +27,12 @@ final class LibrarySettings {
    * Returns the settings that libraries declare in injection points, mappings and Helidon's
    * metadata, except those that are already in {@code known}.
    */
-  static Collection<Setting> of(Application application, RuntimeSchema known, Unchecked unchecked) {
+  static Collection<Setting> of(
+      Application application, RuntimeMappings runtime, RuntimeSchema known, Unchecked unchecked) {
     List<Declaration> all =
         new ArrayList<>(Declarations.of(application, application.ofLibraries()));
     Declarations.of(application, application.usages()).stream()
-        .filter(one -> RuntimeSettings.isOne(one.name()))
+        .filter(one -> runtime.isSetting(one.name()))
         .forEach(all::add);
     if (application.implementation() == Implementation.HELIDON) {
       all.addAll(HelidonMetadata.read(application.config(), unchecked));

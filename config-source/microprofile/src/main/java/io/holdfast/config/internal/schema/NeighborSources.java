@@ -342,13 +342,19 @@ final class NeighborSources {
         .flatMap(source -> value(source, name).stream());
   }
 
-  /** The names that the application's files define, under any profile. */
+  /**
+   * The names that the application's files define, under any profile. A setting of the runtime
+   * counts only under the active profiles, where a plan reports that a stored value replaces it.
+   */
   Stream<String> namesInFiles() {
     return lower.stream()
         .filter(ConfigFiles::isOne)
         .flatMap(file -> file.getPropertyNames().stream())
-        .map(ProfileNames::plain)
-        .filter(name -> !RuntimeSettings.hasPrefix(name));
+        .filter(
+            name ->
+                !RuntimeSettings.hasPrefix(ProfileNames.plain(name))
+                    || withoutProfile(name).isPresent())
+        .map(ProfileNames::plain);
   }
 
   /** The names in all sources. */

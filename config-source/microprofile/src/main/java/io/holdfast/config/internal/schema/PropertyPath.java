@@ -18,6 +18,8 @@ record PropertyPath(String name, Optional<String> group, Set<Flag> flags) {
     OPTIONAL,
     /** The value may be missing. */
     NOT_REQUIRED,
+    /** The value is read on demand, so it may be missing. One that exists must be valid. */
+    ON_DEMAND,
     /** It is not known whether or how the value is converted, so it is not checked. */
     UNCHECKED,
     /**

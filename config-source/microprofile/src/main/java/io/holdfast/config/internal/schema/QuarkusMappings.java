@@ -51,6 +51,8 @@ final class QuarkusMappings {
   /** The sources of the values that were fixed at build time, which have the highest ordinal. */
   private final List<ConfigSource> ofBuild;
 
+  private boolean complete;
+
   QuarkusMappings(Config config, Unchecked unchecked) {
     this.config = config.unwrap(SmallRyeConfig.class);
     this.unchecked = unchecked;
@@ -73,11 +75,13 @@ final class QuarkusMappings {
     }
     List<String> fixed = new ArrayList<>();
     for (Usage.Group root : roots) {
-      Annotation annotation = rootOf(root.type()).orElseThrow();
-      Object phase = annotation.annotationType().getMethod("phase").invoke(annotation);
+      String phase = RuntimeMappings.phaseOf(rootOf(root.type()).orElseThrow());
       MappingDeclarations.of(root).forEach(one -> mapped.add(one.name()));
+      if (!RuntimeMappings.isOfQuarkus(root.type())) {
+        continue;
+      }
       for (Declaration declared : MappingDeclarations.ofRuntime(root)) {
-        if (((Enum<?>) phase).name().equals("RUN_TIME") && !hasValueOfBuild(declared.name())) {
+        if (phase.equals("RUN_TIME") && !hasValueOfBuild(declared.name())) {
           settings.merge(declared.name(), setting(declared), LibrarySettings::stricter);
           declared.place().group().ifPresent(group -> inGroups.add(declared.name()));
         } else {
@@ -89,6 +93,11 @@ final class QuarkusMappings {
     fixed.addAll(readOnlyByBuild(roots.get(0).type().getClassLoader()));
     fixed.forEach(name -> settings.putIfAbsent(name, Setting.fixed(name)));
     return List.copyOf(settings.values());
+  }
+
+  /** Returns whether {@link #read} has found that all settings are declared in mappings. */
+  boolean isComplete() {
+    return complete;
   }
 
   private List<Usage.Group> roots() throws ReflectiveOperationException {
@@ -170,10 +179,11 @@ final class QuarkusMappings {
     try {
       GeneratedConfig generated = GeneratedConfig.of(ofQuarkus);
       List<Class<?>> legacy = generated.legacyRoots(type -> rootOf(type).isPresent());
+      complete = legacy.isEmpty();
       legacy.forEach(
           type -> unchecked.add("the settings in", type.getSimpleName(), "not a config mapping"));
       Set<String> sections = new HashSet<>();
-      mapped.forEach(name -> sections.add(name.replaceFirst("^([^.]*\\.[^.]*).*", "$1")));
+      mapped.forEach(name -> sections.add(RuntimeMappings.sectionOf(name)));
       return generated
           .names(
               prefix ->

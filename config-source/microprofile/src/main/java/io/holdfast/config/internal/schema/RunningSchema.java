@@ -13,8 +13,10 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  *
  * @param described supplies what the application reads, with one element for each of its Configs
  * @param store the config source of the store that the schema is published to
+ * @param liveSettings supplies the settings of the runtime that this library applies live
  */
-public record RunningSchema(Supplier<List<Application>> described, ConfigSource store)
+public record RunningSchema(
+    Supplier<List<Application>> described, ConfigSource store, Supplier<List<String>> liveSettings)
     implements SchemaPublisher.Derivation {
   private static final System.Logger LOG = System.getLogger(RunningSchema.class.getName());
   private static final String QUARKUS_STATE =
@@ -26,7 +28,9 @@ public record RunningSchema(Supplier<List<Application>> described, ConfigSource 
   public ApplicationSchema of(SchemaTarget target) throws InterruptedException {
     awaitQuarkus();
     return SchemaBuilder.build(
-        described.get(), target, config -> NeighborSources.ofStore(config, store, target.layers()));
+        described.get(),
+        target.withLive(liveSettings.get()),
+        config -> NeighborSources.ofStore(config, store, target.layers()));
   }
 
   /**

@@ -53,6 +53,7 @@ final class SchemaBuilder {
   private final Map<Declaration, Conversion> schedules;
   private final Implementation implementation;
   private final Set<Declaration> faultTolerance;
+  private final RuntimeMappings runtimeMappings;
   private final List<Declaration> declarations;
   private final Set<String> secrets = new HashSet<>();
   private final Unchecked unchecked = new Unchecked();
@@ -69,6 +70,7 @@ final class SchemaBuilder {
   private SchemaBuilder(Application application, NeighborSources surroundings) {
     this.application = application;
     this.surroundings = surroundings;
+    this.runtimeMappings = new RuntimeMappings(application.config());
     this.schedules = Schedules.of(application);
     Set<String> scheduled = new HashSet<>(namesOf(schedules.keySet()));
     this.implementation = application.implementation();
@@ -78,7 +80,7 @@ final class SchemaBuilder {
                 Declarations.of(application, application.usages()).stream()
                     .filter(one -> !(one.is(Flag.UNCHECKED) && scheduled.contains(one.name()))),
                 schedules.keySet().stream())
-            .filter(one -> !one.name().isEmpty() && !RuntimeSettings.isOne(one.name()));
+            .filter(one -> !one.name().isEmpty() && !runtimeMappings.isSetting(one.name()));
     this.declarations = Stream.concat(own, faultTolerance.stream()).toList();
     this.interception = Interceptors.deviation(application.config());
     interception.ifPresent(
@@ -172,10 +174,7 @@ final class SchemaBuilder {
         target.version(),
         target.layers().profiles(),
         target.documents(),
-        Stream.of(properties.stream(), withExpressions(runtime), injectedSettings(runtime))
-            .flatMap(Function.identity())
-            .map(target::asListed)
-            .toList(),
+        Stream.concat(properties.stream(), withExpressions(runtime)).map(target::asListed).toList(),
         isChecked() && application.reportsUnknown() ? mappings() : List.of(),
         overridden(settings, runtime, reasons),
         provided,
@@ -220,13 +219,14 @@ final class SchemaBuilder {
     if (!isChecked()) {
       return List.of();
     }
-    List<Setting> settings = new ArrayList<>(RuntimeMappings.read(application.config(), reasons));
+    List<Setting> settings = new ArrayList<>(runtimeMappings.read(reasons));
     if (!settings.isEmpty()) {
       reasons.add(
           "missing settings of Quarkus, and what an extension validates after conversion",
           "its config mappings have only the types");
     }
-    settings.addAll(LibrarySettings.of(application, RuntimeSchema.of(settings), reasons));
+    settings.addAll(
+        LibrarySettings.of(application, runtimeMappings, RuntimeSchema.of(settings), reasons));
     if (!settings.isEmpty()) {
       reasons.add(
           "the settings that the runtime or a library only looks up",
@@ -249,28 +249,6 @@ final class SchemaBuilder {
                 runtime.find(one.getKey()).stream()
                     .filter(setting -> setting.canRefuse() && setting.aliases() == 0)
                     .map(setting -> setting.property().withDefault(one.getValue())));
-  }
-
-  /**
-   * Returns schema entries for the runtime's settings, such as {@code quarkus.http.port}, that the
-   * application also injects into its own beans. A change of such a setting reaches the beans at
-   * once, but the runtime only after a restart. So each gets two entries: one that requires a
-   * restart, and one that does not.
-   *
-   * <p>Settings that have aliases are skipped, because an entry for one of their names would stop
-   * the store from checking the other names.
-   */
-  private Stream<PropertySchema> injectedSettings(RuntimeSchema runtime) {
-    return application.usages().stream()
-        .filter(Usage.Value.class::isInstance)
-        .map(Usage.Value.class::cast)
-        .filter(one -> !one.restartRequired() && RuntimeSettings.isOne(one.name()))
-        .map(Usage.Value::name)
-        .distinct()
-        .sorted()
-        .flatMap(name -> runtime.find(name).stream())
-        .filter(setting -> setting.aliases() == 0 && setting.property().is(Trait.RESTART_REQUIRED))
-        .flatMap(setting -> Stream.of(setting.property(), setting.property().withoutRestart()));
   }
 
   /**
@@ -368,6 +346,7 @@ final class SchemaBuilder {
             Trait.REQUIRED,
             !optional
                 && !declared.is(Flag.NOT_REQUIRED)
+                && !declared.is(Flag.ON_DEMAND)
                 && !name.endsWith("*")
                 && !fallback.exists()
                 && !surroundings.isOverridden(name))

@@ -54,13 +54,13 @@ final class Instance {
   private final AtomicBoolean ready = new AtomicBoolean();
 
   /** Connects to the store, if one is configured, and waits for its values. */
-  private Instance(ConfigurableEnvironment environment, SpringSettings given, boolean isLast) {
+  private Instance(ConfigurableEnvironment environment, SpringSettings given) {
     updater = new Updater(environment);
     allowedExpressions = given.allowedExpressions();
     updater.source().provenance().allow(allowedExpressions);
     schemaFile = given.schemaFile();
     settings = given.store();
-    given.explain(isLast && OPEN.stream().allMatch(other -> other.store.isEmpty()));
+    given.explain();
     settings.ifPresent(one -> given.check());
     store = settings.map(one -> SpringStore.opened(one, updater));
   }
@@ -77,11 +77,14 @@ final class Instance {
       SpringSettings given,
       Optional<ApplicationContext> parent,
       boolean isLast) {
+    if (isLast && OPEN.stream().allMatch(other -> other.store.isEmpty())) {
+      given.requireUrl();
+    }
     return parent.stream()
         .flatMap(Instance::relatedTo)
         .filter(one -> one.serves(given))
         .findFirst()
-        .orElseGet(() -> new Instance(environment, given, isLast));
+        .orElseGet(() -> new Instance(environment, given));
   }
 
   /**

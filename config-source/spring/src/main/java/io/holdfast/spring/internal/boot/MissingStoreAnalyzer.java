@@ -27,7 +27,7 @@ final class MissingStoreAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefin
     }
     return new FailureAnalysis(
         missing.getMessage() + ". Holdfast defines this bean only if the application has a store.",
-        "In a test with holdfast.config.in-tests=disabled, add @HoldfastTest or mock the bean."
+        "In a test, add @HoldfastTest or mock the bean."
             + " Otherwise, set holdfast.config.url for the active profile.",
         missing);
   }

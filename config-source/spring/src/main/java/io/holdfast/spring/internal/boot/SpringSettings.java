@@ -11,21 +11,35 @@ import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.text.ShortList;
 import io.holdfast.spring.internal.live.Names;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.boot.env.PropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.boot.origin.TextResourceOrigin;
+import org.springframework.core.env.CommandLinePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.io.Resource;
 
 /**
  * Reads the {@code holdfast.config} settings from a Spring {@code Environment}, with relaxed names.
@@ -50,6 +64,15 @@ public final class SpringSettings {
   /** Every Spring Boot test has a property source of this name. */
   static final String TEST_PROPERTIES = "Inlined Test Properties";
 
+  /** The property sources through which a test names its own store. */
+  private static final List<String> TEST_SOURCES =
+      List.of(
+          TEST_PROPERTIES,
+          CommandLinePropertySource.COMMAND_LINE_PROPERTY_SOURCE_NAME,
+          StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+
+  private static final String IMPORT = "spring.config.import";
+
   private final ConfigurableEnvironment environment;
   private final SettingReader reader;
   private final List<String> profiles;
@@ -69,22 +92,35 @@ public final class SpringSettings {
             ConfigSetting.ON_ABSENT.key(), () -> Optional.of(optional ? "start-empty" : "fail"),
             ConfigSetting.APPLICATION.key(), () -> find("spring.application.name"),
             ConfigSetting.VERSION.key(), () -> find("spring.application.version"));
-    this.reader =
-        new SettingReader(
-            key ->
-                defaults.containsKey(key)
-                    ? find(key).filter(text -> !text.isBlank()).or(defaults.get(key))
-                    : find(key));
+    Function<String, Optional<String>> lookup =
+        key ->
+            defaults.containsKey(key)
+                ? find(key).filter(text -> !text.isBlank()).or(defaults.get(key))
+                : find(key);
+    this.reader = new SettingReader(lookup, lookup, key -> isSetByTest(key, url));
     String[] active = environment.getActiveProfiles();
     this.profiles =
         SettingReader.profiles(
             String.join(",", active.length > 0 ? active : environment.getDefaultProfiles()));
   }
 
+  private boolean isSetByTest(String key, Optional<String> importedUrl) {
+    Optional<String> imported =
+        importedUrl.filter(
+            url -> key.equals(ConfigSetting.URL.key()) && find(key).orElse("").isBlank());
+    return TEST_SOURCES.stream()
+        .flatMap(name -> Stream.ofNullable(environment.getPropertySources().get(name)))
+        .anyMatch(
+            source ->
+                imported.isPresent()
+                    ? String.valueOf(source.getProperty(IMPORT)).contains(imported.get())
+                    : source.containsProperty(key));
+  }
+
   /**
-   * Returns whether a setting is disabled because this is a test that does not set it. That applies
-   * to status reports and schema publishing: a test that reads a real store must not be selected
-   * for a rollout, or replace the application's schema.
+   * Returns whether a setting is ignored because this is a test that does not set it itself. That
+   * applies to status reports and schema publishing: a test that reads a real store must not be
+   * selected for a rollout, or replace the application's schema.
    */
   private boolean isOffInTest(String key) {
     PropertySource<?> test = environment.getPropertySources().get(TEST_PROPERTIES);
@@ -127,20 +163,53 @@ public final class SpringSettings {
     return SourceSettings.read(reader, profiles, Dialect.SPRING);
   }
 
-  /**
-   * Logs a notice if the settings leave the store unused, or only partly used.
-   *
-   * @param alone false if another Spring context may configure the store, so that missing settings
-   *     here need no warning
-   */
-  void explain(boolean alone) {
-    StoreUse use = StoreUse.of(reader, profiles, searched());
-    if (reader
-            .given(ConfigSetting.URL.key())
-            .or(() -> find(ConfigSetting.APPLICATION.key()))
-            .isPresent()
-        || (alone && use.level() == System.Logger.Level.WARNING)) {
+  /** Logs a notice if the settings name a store, and leave it unused or only partly used. */
+  void explain() {
+    if (reader.given(ConfigSetting.URL.key()).isPresent()) {
+      StoreUse use = StoreUse.of(reader, profiles);
       use.notice().ifPresent(line -> LOG.log(use.level(), line));
+    }
+  }
+
+  /** Fails if the application would run on its packaged values because no URL is set. */
+  void requireUrl() {
+    StoreUse.requireUrl(reader, profiles, searched(), this::profilesWithUrl);
+  }
+
+  /** Reads the loaded files again, because Boot has dropped their inactive documents. */
+  private SortedSet<String> profilesWithUrl() {
+    Set<Resource> files = new HashSet<>();
+    for (PropertySource<?> source : environment.getPropertySources()) {
+      if (source instanceof OriginTrackedMapPropertySource file) {
+        for (String name : file.getPropertyNames()) {
+          if (file.getOrigin(name) instanceof TextResourceOrigin origin) {
+            files.add(origin.getResource());
+          }
+        }
+      }
+    }
+    return files.stream()
+        .flatMap(file -> documentsOf(file).stream())
+        .filter(
+            document ->
+                document.containsProperty(ConfigSetting.URL.key())
+                    || String.valueOf(document.getProperty(IMPORT)).contains("holdfast:"))
+        .flatMap(one -> Stream.ofNullable(one.getProperty("spring.config.activate.on-profile")))
+        .map(String::valueOf)
+        .filter(profile -> !profiles.contains(profile))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static List<PropertySource<?>> documentsOf(Resource file) {
+    String name = String.valueOf(file.getFilename());
+    PropertySourceLoader loader =
+        name.matches(".*\\.ya?ml")
+            ? new YamlPropertySourceLoader()
+            : new PropertiesPropertySourceLoader();
+    try {
+      return loader.load(name, file);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException("cannot read " + file, unreadable);
     }
   }
 

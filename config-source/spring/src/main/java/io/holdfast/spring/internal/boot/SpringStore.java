@@ -100,8 +100,8 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
         one ->
             events.publishEvent(
                 new ConfigRejectedEvent(one.revision(), one.target(), one.reason())),
-        change -> updater.notifyListeners(events));
-    rollouts().attach(checks);
+        change -> updater.notifyListeners(events, change.names()));
+    rollouts().attach(checks, SpringErrors.sources(updater.contexts().withAncestors()));
     publisher().ifPresent(publisher -> publisher.start(schema));
     // Count the start as successful now, so that a slow or failing ApplicationRunner does not count
     // as a failed start.
@@ -192,6 +192,11 @@ public final class SpringStore extends LiveStore implements HoldfastConfig {
         String run, Function<ConfigSnapshot, Map<String, Optional<String>>> concerned) {
       ConfigSnapshot present = snapshot();
       return updater.evidence().ofRollout(concerned.apply(present), present);
+    }
+
+    @Override
+    public Set<String> readOnce() {
+      return updater.readOnce();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.holdfast.spring.internal.live;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.holdfast.config.core.pool.Login;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +40,7 @@ final class DataSourceSettings {
   boolean describes(HikariDataSource pool) {
     try {
       return Objects.equals(pool.getJdbcUrl(), call(bean, "determineUrl"))
-          && Login.of(pool).equals(loginOf(bean));
+          && HikariLogins.of(pool).equals(loginOf(bean));
     } catch (BeanCreationException hasNoUrlOrDriver) {
       return false;
     }

@@ -49,11 +49,12 @@ final class GroupTarget implements Target {
   private volatile boolean scoped;
   private volatile Optional<SharedDefaults> defaults = Optional.empty();
 
-  /**
-   * Records the stored values that were in effect when Spring Cloud's own refresh last bound the
-   * bean again. It has one element, or none if that has never happened or the bean is immutable.
-   */
-  private List<StartupRead> rebound = List.of();
+  /** Why a newly bound object is compared with the previous one. */
+  private enum Pass {
+    /** To find the properties that need a restart. Its init methods have not run yet. */
+    PREVIEW,
+    ASSIGN
+  }
 
   /** A bound object, and the normalized names of the properties that binding it has read. */
   private record Bound(Object object, Set<String> read) {}
@@ -177,6 +178,30 @@ final class GroupTarget implements Target {
   }
 
   @Override
+  public Set<String> keptNames() {
+    Set<String> names = new HashSet<>();
+    if (isUpdated() && !scoped) {
+      instances.all().forEach(bean -> addKeptNames(uniformPrefix, bean, Set.of(), names));
+    }
+    return names;
+  }
+
+  /** Follows the fields that {@link #copy} would find in use by startup code. */
+  private void addKeptNames(String path, Object bean, Set<Field> outer, Set<String> names) {
+    for (Field field : Fields.of(bean.getClass())) {
+      List<StartupRead> readers = outer.contains(field) ? List.of() : readersOf(field);
+      Object value = readers.isEmpty() ? null : ReflectionUtils.getField(field, bean);
+      if (isNestedBean(value, value, value) && !(value instanceof Enum)) {
+        Set<Field> visited = new HashSet<>(outer);
+        visited.add(field);
+        addKeptNames(nameOf(path, field), value, visited, names);
+      } else if (readers.stream().anyMatch(read -> read.certain() && !read.values().isMarker())) {
+        names.add(nameOf(path, field));
+      }
+    }
+  }
+
+  @Override
   public boolean reads(String name) {
     return SpringNames.isUnder(name, uniformPrefix);
   }
@@ -191,6 +216,7 @@ final class GroupTarget implements Target {
       update.withNewValues(() -> beans.updater.refresh().validated(next.object));
       boolean copies = isUpdated() || rebinding.get().isPresent();
       if (copies) {
+        compare(update, old.get(), next.object, Pass.PREVIEW);
         update.actions.add(() -> assign(update, old.get(), next.object));
       }
       update.actions.add(() -> current = Optional.of(next));
@@ -205,7 +231,7 @@ final class GroupTarget implements Target {
       }
     }
     if (!isUnused()) {
-      update.keptBy(rebound, beans.pools.remaining(beanName, update.effects));
+
       String advice = isImmutable() ? " (immutable; inject Live<" + title() + "> instead)" : "";
       update.keptBy(
           instances.creation(title() + advice), beans.pools.remaining(beanName, update.effects));
@@ -259,14 +285,24 @@ final class GroupTarget implements Target {
    */
   private void assign(Update update, Object old, Object next) {
     update.withNewValues(() -> initialized(next));
-    library.get().ifPresent(use -> reportKept(update, use, old, next));
     VarHandle.releaseFence();
-    instances
-        .all()
-        .forEach(bean -> copy(update, uniformPrefix, bean, old, next, library.get().isEmpty()));
+    compare(update, old, next, Pass.ASSIGN);
   }
 
-  private void reportKept(Update update, LibraryUse use, Object old, Object next) {
+  private void compare(Update update, Object old, Object next, Pass pass) {
+    library.get().ifPresent(use -> reportKept(update, use, old, next, pass));
+    instances
+        .all()
+        .forEach(
+            bean -> copy(update, uniformPrefix, bean, old, next, library.get().isEmpty(), pass));
+  }
+
+  /** Returns whether the fields that no property is bound to have their final values. */
+  private boolean isComputed(Pass pass) {
+    return pass == Pass.ASSIGN || rebinding.get().filter(Rebinding::initializes).isEmpty();
+  }
+
+  private void reportKept(Update update, LibraryUse use, Object old, Object next, Pass pass) {
     List<StartupRead> users = new ArrayList<>(instances.creation(title()));
     users.addAll(use.users(update.change.before, title()));
     for (Change.Effect effect : beans.pools.remaining(beanName, update.effects)) {
@@ -278,7 +314,9 @@ final class GroupTarget implements Target {
               .filter(
                   field -> {
                     List<Change.Effect> own = effectsOn(update, nameOf(uniformPrefix, field));
-                    return own.isEmpty() ? differs(field, old, next) : own.contains(effect);
+                    return own.isEmpty()
+                        ? isComputed(pass) && differs(field, old, next)
+                        : own.contains(effect);
                   })
               .toList();
       if (update.read.contains(effect.uniform())
@@ -327,10 +365,6 @@ final class GroupTarget implements Target {
   void reboundInPlace() {
     Values values = beans.updater.source().current();
     current = Optional.empty();
-    rebound =
-        isImmutable()
-            ? List.of()
-            : List.of(new StartupRead(title() + " at the last refresh", values));
     Optional.ofNullable(beans.factory.getSingleton(beanName))
         .map(Instances::withoutProxies)
         .filter(
@@ -360,8 +394,9 @@ final class GroupTarget implements Target {
   }
 
   /**
-   * Copies the fields that differ between {@code old} and {@code next} into the live bean. Nested
-   * beans are updated in place, because other beans may hold references to them.
+   * Records the startup code that has read the fields that differ between {@code old} and {@code
+   * next}, and copies them into the live bean unless this is a preview. Nested beans are updated in
+   * place, because other beans may hold references to them.
    *
    * @param path the normalized property prefix that the object is bound to
    * @param old a temporary object that is bound to the previous values
@@ -370,7 +405,13 @@ final class GroupTarget implements Target {
    *     object if no startup code reads the field that holds it
    */
   private void copy(
-      Update update, String path, Object bean, Object old, Object next, boolean reached) {
+      Update update,
+      String path,
+      Object bean,
+      Object old,
+      Object next,
+      boolean reached,
+      Pass pass) {
     boolean initializes = rebinding.get().filter(Rebinding::initializes).isPresent();
     for (Field field : Fields.of(next.getClass())) {
       String name = nameOf(path, field);
@@ -388,13 +429,13 @@ final class GroupTarget implements Target {
               || (!update.read.contains(name)
                   && !field.isSynthetic()
                   && Fields.same(present, before));
-      if (!concerned || Fields.same(before, after)) {
+      if (!concerned || Fields.same(before, after) || (own.isEmpty() && !isComputed(pass))) {
         continue;
       }
       List<StartupRead> readers = reached ? readersOf(field) : List.of();
       List<Change.Effect> causes = own.isEmpty() ? update.effects : own;
       if (!own.isEmpty() && isNestedBean(present, before, after)) {
-        copy(update, name, present, before, after, !readers.isEmpty());
+        copy(update, name, present, before, after, !readers.isEmpty(), pass);
       } else if (!(initializes && (own.isEmpty() || readers.isEmpty()))
           && library.get().isEmpty()
           && !Fields.same(present, before)
@@ -402,10 +443,12 @@ final class GroupTarget implements Target {
               || beans.code.isWritten(field))) {
         // Startup code has changed the bound value, so keep it and report that a restart is needed.
         update.keptBy(instances.creation(title()), causes);
-        update.keptBy(rebound, causes);
+
       } else {
         update.keptBy(readers, causes);
-        ReflectionUtils.setField(field, bean, after);
+        if (pass == Pass.ASSIGN) {
+          ReflectionUtils.setField(field, bean, after);
+        }
       }
     }
   }

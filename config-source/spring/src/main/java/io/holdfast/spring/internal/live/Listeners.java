@@ -61,10 +61,12 @@ final class Listeners {
     return name + " (a listener)";
   }
 
-  void announce(ApplicationEventPublisher events, Set<String> restartRequired) {
+  void announce(
+      ApplicationEventPublisher events, Set<String> written, Set<String> restartRequired) {
     List<Runnable> calls = new ArrayList<>();
     ConfigChangedEvent event;
     synchronized (this) {
+      written.stream().filter(restartRequired::contains).forEach(unannounced::add);
       holders.forEach(holder -> calls.addAll(holder.notifications()));
       event =
           new ConfigChangedEvent(

@@ -179,6 +179,11 @@ final class Lookups {
         .orElseThrow();
   }
 
+  /** Returns the normalized names that startup code has looked up. */
+  Set<String> namesAtStartup() {
+    return ofProperties.keySet();
+  }
+
   /** Returns and clears the name of this thread's last lookup. */
   static Optional<String> takeLastName() {
     String name = LAST_NAME.get();

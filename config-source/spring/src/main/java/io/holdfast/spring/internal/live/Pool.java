@@ -3,6 +3,8 @@ package io.holdfast.spring.internal.live;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
+import io.holdfast.config.core.pool.Login;
+import io.holdfast.config.core.pool.LoginCheck;
 import io.holdfast.formats.keys.SpringNames;
 import java.util.HashSet;
 import java.util.Optional;
@@ -65,9 +67,10 @@ final class Pool {
     this.source = source;
     this.prefix = prefix;
     this.origin = origin;
-    check = new LoginCheck(source, beans.context().getClassLoader());
+    ClassLoader loader = beans.context().getClassLoader();
+    check = new LoginCheck(new HikariLogins(source, loader), loader);
     createdWith = beans.updater.source().current();
-    defaultLogin = Login.of(source);
+    defaultLogin = HikariLogins.of(source);
     defaultMaximum = source.getMaximumPoolSize();
     defaultMinimum = source.getMinimumIdle();
   }

@@ -2,6 +2,9 @@ package io.holdfast.spring.internal.live;
 
 import com.zaxxer.hikari.HikariPoolMXBean;
 import com.zaxxer.hikari.util.Credentials;
+import io.holdfast.config.core.pool.Login;
+import io.holdfast.config.core.pool.LoginFailedException;
+import io.holdfast.config.core.pool.LoginRetry;
 import io.holdfast.spring.internal.Declaration;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +96,7 @@ final class PoolCredentials implements Target {
    */
   private boolean usesProperties() {
     BeanWrapper config = new BeanWrapperImpl(pool.source);
-    return Login.of(pool.source).equals(expected)
+    return HikariLogins.of(pool.source).equals(expected)
         && !expected.user().isEmpty()
         && pool.source.getDataSourceJNDI() == null
         // Check by reflection, because credentialsProvider exists only from HikariCP 7 on.
@@ -109,7 +112,7 @@ final class PoolCredentials implements Target {
   private boolean verify(Login next, Update update) {
     Optional<String> failure = pool.check.failureOf(next);
     if (failure.isPresent() && url.equals(pool.with(update.change.after, pool::url))) {
-      retry = Optional.of(new LoginRetry(pool, next, beans.updater::requestApply));
+      retry = Optional.of(new LoginRetry(pool.check, next, beans.updater::requestApply));
       throw new LoginFailedException(failure.get());
     }
     return failure.isEmpty();

@@ -57,7 +57,7 @@ final class PoolSizes implements Target {
     // still log in to open new ones.
     pool.running()
         .filter(running -> running.getTotalConnections() > next.maximum())
-        .filter(running -> pool.check.failureOf(Login.of(pool.source)).isEmpty())
+        .filter(running -> pool.check.failureOf(HikariLogins.of(pool.source)).isEmpty())
         .ifPresent(HikariPoolMXBean::softEvictConnections);
   }
 }

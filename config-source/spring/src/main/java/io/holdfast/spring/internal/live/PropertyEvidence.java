@@ -3,6 +3,7 @@ package io.holdfast.spring.internal.live;
 import io.holdfast.config.core.apply.Facts;
 import io.holdfast.config.core.apply.Findings;
 import io.holdfast.config.core.apply.RecentChanges;
+import io.holdfast.config.core.apply.Round;
 import io.holdfast.config.core.keys.ConfigSnapshot;
 import io.holdfast.config.core.settings.ListedProperties;
 import io.holdfast.formats.keys.ProfileNames;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,6 +40,12 @@ public final class PropertyEvidence {
    * certain.
    */
   private final Map<String, Set<String>> unknown = new HashMap<>();
+
+  /**
+   * For each stored property, the code that was found to keep its value only while a change was
+   * being applied. Later changes of the property are held back in advance.
+   */
+  private final Map<String, Set<StartupRead>> foundLate = new HashMap<>();
 
   private ListedProperties listed = ListedProperties.NONE;
   private Values initial;
@@ -97,6 +105,52 @@ public final class PropertyEvidence {
     effective = new EffectiveValues(sources.get());
   }
 
+  /** Adds the properties to {@code round} whose new value some code would not get. */
+  synchronized void findRestarts(Change change, List<Update> updates, Round round) {
+    EffectiveValues values = new EffectiveValues(sources.get());
+    BiConsumer<String, StartupRead> check =
+        (name, read) -> {
+          if (read.certain()
+              && !listed.isLive(name)
+              && values.differ(name, read.values(), change.after)) {
+            round.requireRestart(name, List.of(read.title()));
+            source.lookups.unread.remove(SpringNames.uniform(name));
+            if (change.before.snapshot.stored().differsIn(name, change.after.snapshot.stored())) {
+              recent.add(name, true);
+            }
+          }
+        };
+    for (Change.Effect effect : change.effects) {
+      for (String name : effect.causes()) {
+        readsOf(effect, name, change.after).forEach(read -> check.accept(name, read));
+      }
+    }
+    for (Update update : updates) {
+      update.kept.forEach((name, reads) -> reads.forEach(read -> check.accept(name, read)));
+    }
+  }
+
+  /** Returns the one-time reads of a property that no {@link Target} knows of. */
+  private List<StartupRead> readsOf(Change.Effect effect, String cause, Values next) {
+    List<StartupRead> reads = new ArrayList<>(source.lookups.atStartup(effect.uniform()));
+    reads.addAll(foundLate.getOrDefault(cause, Set.of()));
+    if (sources.get().isCached(effect.name(), cause, next)) {
+      reads.add(new StartupRead("a property source that caches " + effect.name(), initial));
+    }
+    if (listed.needsRestart(effect.name())) {
+      reads.add(new StartupRead(ListedProperties.READER, initial));
+    }
+    return reads;
+  }
+
+  /** Returns the code that has missed the value of a property that is now in effect. */
+  synchronized List<String> missedBy(String name) {
+    return foundLate.getOrDefault(name, Set.of()).stream()
+        .filter(read -> isStale(name, read.values()))
+        .map(StartupRead::title)
+        .toList();
+  }
+
   synchronized void changing(Change change) {
     present = change.after;
     effective = new EffectiveValues(sources.get());
@@ -117,14 +171,6 @@ public final class PropertyEvidence {
     for (Change.Effect effect : change.effects) {
       for (String name : effect.causes()) {
         compare(name, source.lookups.atStartup(effect.uniform()));
-        if (sources.get().isCached(effect.name(), name, change.after)) {
-          compare(
-              name,
-              List.of(new StartupRead("a property source that caches " + effect.name(), initial)));
-        }
-        if (listed.needsRestart(effect.name())) {
-          keptBy(name, new StartupRead(ListedProperties.READER, initial));
-        }
       }
     }
   }
@@ -142,16 +188,16 @@ public final class PropertyEvidence {
       if (listed.isLive(name)) {
         continue;
       }
+      if (!isStale(name, read.values())) {
+        continue;
+      }
       if (read.certain()) {
-        keptBy(name, read);
-      } else if (isStale(name, read.values())) {
+        read.addTo(foundLate, name);
+        findings.readOnce(name, read.title(), read.title(), () -> isStale(name, read.values()));
+      } else {
         unknown.computeIfAbsent(name, first -> new TreeSet<>()).add(read.title());
       }
     }
-  }
-
-  private void keptBy(String name, StartupRead read) {
-    findings.readOnce(name, read.title(), read.title(), () -> isStale(name, read.values()));
   }
 
   private synchronized boolean isStale(String name, Values read) {
@@ -194,6 +240,10 @@ public final class PropertyEvidence {
     }
     facts.compareWith(() -> isStale(name, initial), () -> effective.repeatsOwnValue(name, present));
     return facts.decide(listed);
+  }
+
+  synchronized Set<String> readOnce(Set<String> ofBeans) {
+    return RestartForecast.names(sources.get(), listed, ofBeans);
   }
 
   /** Returns the states of the recently changed properties that were not applied. */

@@ -2,6 +2,7 @@ package io.holdfast.spring.internal.live;
 
 import io.holdfast.spring.internal.Declaration;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Something that is built from properties, such as a field or a {@code @ConfigurationProperties}
@@ -21,6 +22,14 @@ interface Target {
    */
   default boolean mayAcceptNow() {
     return false;
+  }
+
+  /**
+   * Returns the normalized names at or under which a change would need a restart, apart from those
+   * that the {@link #declarations} mark. Any thread may call it.
+   */
+  default Set<String> keptNames() {
+    return Set.of();
   }
 
   /** Returns whether this target may depend on the property with this normalized name. */

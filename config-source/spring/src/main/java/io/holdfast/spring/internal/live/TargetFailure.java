@@ -1,5 +1,6 @@
 package io.holdfast.spring.internal.live;
 
+import io.holdfast.config.core.pool.LoginFailedException;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.holdfast.spring.internal.live;
 
-import io.holdfast.formats.schema.SpelText;
+import io.holdfast.formats.keys.SpelText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,6 +1,5 @@
 package io.holdfast.spring.internal.live;
 
-import io.holdfast.spring.internal.Declaration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -9,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The work that one bean, field or other {@link Target} has prepared for a configuration change.
@@ -58,16 +56,5 @@ final class Update {
         .filter(effect -> read.contains(effect.uniform()))
         .flatMap(effect -> effect.causes().stream())
         .forEach(name -> kept.computeIfAbsent(name, first -> new ArrayList<>()).addAll(code));
-  }
-
-  /** Returns the changed properties that existing beans receive without a restart. */
-  Stream<String> followed() {
-    return target instanceof DefinedTarget
-            || target.declarations().stream().noneMatch(Declaration::live)
-        ? Stream.empty()
-        : effects.stream()
-            .filter(effect -> read.contains(effect.uniform()))
-            .flatMap(effect -> effect.causes().stream())
-            .filter(name -> kept.getOrDefault(name, List.of()).isEmpty());
   }
 }

@@ -76,6 +76,15 @@ public final class Updater implements Adapter {
     return evidence;
   }
 
+  /** Returns the properties that would need a restart if they changed. */
+  public Set<String> readOnce() {
+    return evidence.readOnce(
+        contexts.refreshed().stream()
+            .flatMap(context -> context.targets().stream())
+            .flatMap(target -> target.keptNames().stream())
+            .collect(Collectors.toSet()));
+  }
+
   public Findings findings() {
     return findings;
   }
@@ -211,6 +220,9 @@ public final class Updater implements Adapter {
                           refusal.getMessage())));
     }
     Prepared prepared = new Prepared(change, contexts.targets(), round);
+    if (round.isFinal()) {
+      evidence.findRestarts(change, prepared.updates, round);
+    }
     return () -> {
       evidence.changing(change);
       refresh.progress.applying(false);
@@ -242,6 +254,7 @@ public final class Updater implements Adapter {
     @Override
     public void set(Round round) {
       run(round);
+      requireRestarts(round);
       refresh.progress.applying(true);
     }
 
@@ -252,21 +265,27 @@ public final class Updater implements Adapter {
       updates.forEach(
           update -> succeeds(update, () -> update.actions.forEach(Runnable::run), round));
       evidence.add(updates);
-      updates.forEach(
-          update ->
-              update.followed().forEach(name -> findings.followed(name, update.target.title())));
       refresh.committed(change, updates);
       updates.clear();
     }
 
     @Override
     public void recreate(Round round) {
-      refresh.recreate(failure -> reject(round, failure), round::isFinal);
-      if (round.isFinal() && refresh.isEnabled()) {
+      refresh.recreate(failure -> reject(round, failure), round::stands);
+      requireRestarts(round);
+      if (round.stands() && refresh.isEnabled()) {
         refresh.announce(
             new Change(sources, announced, change.after), failure -> reject(round, failure));
         announced = change.after;
       }
+    }
+
+    /**
+     * Has the properties undone that startup code turns out to keep. Whether it does can depend on
+     * what an init method or a new refresh-scoped instance computes.
+     */
+    private void requireRestarts(Round round) {
+      change.names.forEach(name -> round.requireRestart(name, evidence.missedBy(name)));
     }
   }
 
@@ -326,10 +345,14 @@ public final class Updater implements Adapter {
             inputs));
   }
 
-  /** Notifies the application's listeners of what has changed since the last call. */
-  public void notifyListeners(ApplicationEventPublisher events) {
+  /**
+   * Notifies the application's listeners of what has changed since the last call.
+   *
+   * @param names includes the properties whose new stored value needs a restart
+   */
+  public void notifyListeners(ApplicationEventPublisher events, Set<String> names) {
     Map<String, String> failures = listeners.failures();
-    listeners.announce(events, findings.restartRequired());
+    listeners.announce(events, names, findings.restartRequired());
     if (!failures.equals(listeners.failures())) {
       wake.run();
     }

@@ -11,9 +11,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** A mutable builder for one property of the application's schema. */
 final class Draft {
+  private static final Pattern QUALIFIER = Pattern.compile("\\w++[.$]");
+
   final String name;
   final String javaType;
   final Set<Trait> traits = EnumSet.noneOf(Trait.class);
@@ -26,7 +29,7 @@ final class Draft {
   Draft(String name, ValueType type, String javaType) {
     this.name = name;
     this.type = type;
-    this.javaType = javaType.replaceAll("\\w++[.$]", "");
+    this.javaType = QUALIFIER.matcher(javaType).replaceAll("");
   }
 
   void set(Trait trait, boolean holds) {

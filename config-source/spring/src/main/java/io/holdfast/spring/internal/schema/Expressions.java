@@ -1,9 +1,9 @@
 package io.holdfast.spring.internal.schema;
 
 import io.holdfast.config.core.schema.Unchecked;
+import io.holdfast.formats.keys.SpelText;
 import io.holdfast.formats.schema.Placeholder;
 import io.holdfast.formats.schema.PropertySchema.Trait;
-import io.holdfast.formats.schema.SpelText;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.spring.internal.Declaration;
 import java.lang.annotation.Annotation;

@@ -1,5 +1,6 @@
 package io.holdfast.driver.internal.credential;
 
+import io.holdfast.api.internal.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +27,7 @@ import javax.crypto.BadPaddingException;
  * or without, and with any text around the blocks.
  *
  * @param path where it lies
- * @param text what it said when it was read
+ * @param text its bytes when it was read, one in each character
  */
 public record PemFile(Path path, String text) implements CertificateFile {
 
@@ -42,8 +43,18 @@ public record PemFile(Path path, String text) implements CertificateFile {
   }
 
   static PemFile of(Path path, byte[] content) {
-    return new PemFile(
-        path, new String(content, SecretFile.encoding(content, StandardCharsets.ISO_8859_1)));
+    return new PemFile(path, new String(content, StandardCharsets.ISO_8859_1));
+  }
+
+  // Written out, because linking a record's own equals takes a short command 2 % of its time.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof PemFile file && path.equals(file.path) && text.equals(file.text);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * path.hashCode() + text.hashCode();
   }
 
   @Override
@@ -89,7 +100,7 @@ public record PemFile(Path path, String text) implements CertificateFile {
   /** The first key. */
   @Override
   public PrivateKey privateKey(String password) throws GeneralSecurityException, IOException {
-    if (PemBlock.findAll(text).stream().anyMatch(PemBlock::hasLegacyEncryption)) {
+    if (allBlocks().stream().anyMatch(PemBlock::hasLegacyEncryption)) {
       throw new IOException(
           "the key in "
               + path
@@ -104,6 +115,10 @@ public record PemFile(Path path, String text) implements CertificateFile {
       }
     }
     throw new IOException(path + " contains no PEM private key (PKCS #8, PKCS #1 or SEC 1)");
+  }
+
+  private List<PemBlock> allBlocks() {
+    return PemBlock.findAll(TextFile.ascii(text.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
   private byte[] decrypted(byte[] encrypted, String password) throws IOException {
@@ -141,7 +156,7 @@ public record PemFile(Path path, String text) implements CertificateFile {
 
   private List<PemBlock> blocks() throws IOException {
     List<PemBlock> blocks =
-        PemBlock.findAll(text).stream()
+        allBlocks().stream()
             .filter(block -> block.complete() && !block.body().contains("-"))
             .toList();
     for (PemBlock block : blocks) {

@@ -35,6 +35,9 @@ final class RecordedEvents implements Observer {
 
   @Override
   public void watchInterrupted(String endpoint, String reason) {
+    if (!FlightRecorder.isInitialized()) {
+      return;
+    }
     WatchInterruptedEvent event = new WatchInterruptedEvent();
     event.endpoint = endpoint;
     event.reason = reason;
@@ -43,6 +46,9 @@ final class RecordedEvents implements Observer {
 
   @Override
   public void watchResumed(String endpoint, long interruptedNanos) {
+    if (!FlightRecorder.isInitialized()) {
+      return;
+    }
     WatchResumedEvent event = new WatchResumedEvent();
     event.endpoint = endpoint;
     event.interrupted = interruptedNanos;
@@ -51,6 +57,9 @@ final class RecordedEvents implements Observer {
 
   @Override
   public void leaseLost(long id, String reason) {
+    if (!FlightRecorder.isInitialized()) {
+      return;
+    }
     LeaseLostEvent event = new LeaseLostEvent();
     event.lease = Long.toHexString(id);
     event.reason = reason;

@@ -1,13 +1,15 @@
 package io.holdfast.driver.internal.settings;
 
+import io.holdfast.api.internal.Spelling;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.InvalidUrlException;
-import io.holdfast.driver.shared.internal.GoDuration;
+import io.holdfast.driver.shared.internal.DurationText;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /** Reads the values of properties, and refuses what cannot be used in words that help. */
@@ -60,7 +62,7 @@ public final class PropertyValues {
   /** Reads a number with a unit; never zero. */
   static Duration duration(DriverProperty property, String value) {
     String expected = "must be a number above 0 with a unit, such as 500ms, 5s or 2m";
-    return GoDuration.parseSetting(value)
+    return DurationText.parseSetting(value)
         .orElseThrow(() -> unusable(property, expected + ", but is `" + value + "`"));
   }
 
@@ -89,43 +91,29 @@ public final class PropertyValues {
   }
 
   private static InvalidUrlException unknown(String name) {
-    Optional<DriverProperty> nearest =
-        Arrays.stream(DriverProperty.values())
-            .filter(property -> isSimilar(name, property.propertyName()))
-            .min(Comparator.comparingInt(property -> distance(name, property.propertyName())));
+    Optional<DriverProperty> nearest = nearest(name.toLowerCase(Locale.ROOT));
     String advice =
         nearest
             .map(property -> "did you mean `" + property.propertyName() + "`?")
-            .orElse("see docs/java/driver-properties.md for the valid names");
+            .orElse("see docs/reference/settings.md for the valid names");
     return new InvalidUrlException(
         "unknown property `" + name + "`; " + advice, nearest.orElse(null));
   }
 
-  /** Whether the name is a typo of the known one, or one of them starts with the other. */
-  private static boolean isSimilar(String name, String known) {
-    int shorter = Math.min(name.length(), known.length());
-    return distance(name, known) <= Math.min(TYPOS_MAX, shorter / CHARACTERS_PER_TYPO)
-        || (shorter >= PREFIX_LENGTH_MIN && name.regionMatches(true, 0, known, 0, shorter));
-  }
-
-  /** How many characters have to be inserted, removed or replaced; upper case is lower case. */
-  static int distance(String left, String right) {
-    String from = left.toLowerCase(Locale.ROOT);
-    String to = right.toLowerCase(Locale.ROOT);
-    int[] previous = new int[to.length() + 1];
-    for (int column = 0; column <= to.length(); column++) {
-      previous[column] = column;
+  /** Finds the property of which the name is a typo, or else the start or a continuation. */
+  private static Optional<DriverProperty> nearest(String name) {
+    Map<String, DriverProperty> known = new LinkedHashMap<>();
+    for (DriverProperty property : DriverProperty.values()) {
+      known.put(property.propertyName().toLowerCase(Locale.ROOT), property);
     }
-    for (int row = 1; row <= from.length(); row++) {
-      int[] current = new int[to.length() + 1];
-      current[0] = row;
-      for (int column = 1; column <= to.length(); column++) {
-        int replaced =
-            previous[column - 1] + (from.charAt(row - 1) == to.charAt(column - 1) ? 0 : 1);
-        current[column] = Math.min(replaced, Math.min(previous[column], current[column - 1]) + 1);
-      }
-      previous = current;
-    }
-    return previous[to.length()];
+    int typos = Math.min(TYPOS_MAX, name.length() / CHARACTERS_PER_TYPO);
+    return Spelling.nearest(name, known.keySet(), typos)
+        .or(
+            () ->
+                known.keySet().stream()
+                    .filter(one -> Math.min(one.length(), name.length()) >= PREFIX_LENGTH_MIN)
+                    .filter(one -> one.startsWith(name) || name.startsWith(one))
+                    .min(Comparator.comparingInt(one -> Math.abs(one.length() - name.length()))))
+        .map(known::get);
   }
 }

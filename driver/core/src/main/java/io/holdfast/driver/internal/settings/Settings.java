@@ -1,11 +1,11 @@
 package io.holdfast.driver.internal.settings;
 
+import io.holdfast.api.internal.SecretFile;
 import io.holdfast.driver.Consistency;
 import io.holdfast.driver.DriverProperty;
 import io.holdfast.driver.InvalidUrlException;
 import io.holdfast.driver.internal.credential.CertificateFile;
 import io.holdfast.driver.internal.credential.KeyStoreFile;
-import io.holdfast.driver.internal.credential.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -322,7 +322,7 @@ public final class Settings {
   public List<String> keyPasswords() throws IOException {
     Optional<Path> file = file(DriverProperty.KEY_PASSWORD_FILE);
     if (file.isPresent()) {
-      return List.of(SecretFile.read(file.get()));
+      return List.of(SecretFile.password(file.get()));
     }
     List<String> readings = readings(DriverProperty.KEY_PASSWORD);
     return readings.isEmpty() ? List.of("") : readings;

@@ -3,6 +3,8 @@ package io.holdfast.driver.internal.wire;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.DeadlineInfo;
 import io.holdfast.api.holdfastpb.Names;
+import io.holdfast.api.holdfastpb.RolloutAction;
+import io.holdfast.api.holdfastpb.RolloutEvent;
 import io.holdfast.api.holdfastpb.RolloutInfo;
 import io.holdfast.api.holdfastpb.RolloutInstance;
 import io.holdfast.api.holdfastpb.TypedValue;
@@ -17,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /** Converts the messages of drafts and rollouts. */
 public final class RolloutMessages {
@@ -89,7 +92,24 @@ public final class RolloutMessages {
         info.getInstancesList().stream().map(RolloutMessages::instance).toList(),
         info.getInstanceCount(),
         keys(info.getConflictsList()),
-        findings(info));
+        findings(info),
+        new Rollout.Status(
+            info.getStatus().getLabel().getText(),
+            info.getStatus().getSummary(),
+            List.copyOf(info.getStatus().getRemarksList()),
+            List.copyOf(info.getStatus().getProblemsList())),
+        info.getEventsList().stream().map(RolloutMessages::event).toList(),
+        info.getActionsList().stream()
+            .map(RolloutAction::getName)
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private static Rollout.Event event(RolloutEvent one) {
+    return new Rollout.Event(
+        one.getKind(),
+        unlessEmpty(one.getUser()),
+        Optional.of(one.getMillis()).filter(at -> at > 0).map(Instant::ofEpochMilli),
+        one.getText());
   }
 
   /** Decodes the deadline of a temporary change. */
@@ -163,7 +183,8 @@ public final class RolloutMessages {
         instance.getRevision(),
         Rollout.Health.valueOf(instance.getState().name()),
         unlessEmpty(instance.getFailure()),
-        unlessEmpty(instance.getId()));
+        unlessEmpty(instance.getId()),
+        instance.getLabel().getText());
   }
 
   /** Maps the empty string, which protobuf uses for an absent value, to an empty optional. */

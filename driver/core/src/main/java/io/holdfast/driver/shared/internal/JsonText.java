@@ -10,7 +10,7 @@ import java.util.Map;
 
 /**
  * Writes compact JSON as etcdctl does: bytes in base64, IDs as unsigned numbers. It uses only the
- * JDK, because the driver adds no JSON library to an application and commands must start quickly.
+ * JDK, because commands must start quickly.
  */
 public final class JsonText {
   private static final String ESCAPED = "\"\\\b\f\n\r\t";

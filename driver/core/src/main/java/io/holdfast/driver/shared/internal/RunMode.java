@@ -36,7 +36,7 @@ public enum RunMode {
     }
     // Check for dev mode before looking for test threads: Quarkus's continuous testing runs tests
     // in the same JVM as the application in dev mode.
-    if (quarkus.equals("DEVELOPMENT")) {
+    if (isFrameworkDevMode()) {
       return DEV;
     }
     if (isQuarkusIntegrationTest()
@@ -49,6 +49,14 @@ public enum RunMode {
     return !production && hasBuildOutput(System.getProperty("java.class.path", ""))
         ? DEV
         : DEPLOYED;
+  }
+
+  /**
+   * Returns whether the framework itself runs the application in dev mode. Otherwise {@link #DEV}
+   * is a guess from the class path, which some deployments also have.
+   */
+  public static boolean isFrameworkDevMode() {
+    return quarkusLaunchMode().equals("DEVELOPMENT");
   }
 
   private static boolean runsTests(StackTraceElement[] stack) {

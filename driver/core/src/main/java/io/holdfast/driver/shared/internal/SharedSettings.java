@@ -31,21 +31,6 @@ public record SharedSettings(
     boolean readOnly,
     String instance) {
   /**
-   * Creates settings with the default instance name. Earlier releases of the Spring Boot starter
-   * call this constructor.
-   */
-  public SharedSettings(
-      String url,
-      Map<String, String> properties,
-      String root,
-      String application,
-      List<String> profiles,
-      boolean test,
-      boolean readOnly) {
-    this(url, properties, root, application, profiles, test, readOnly, "");
-  }
-
-  /**
    * Encodes the settings as a map. The added keys start with {@code @}, which no driver property
    * does.
    */

@@ -9,7 +9,12 @@ import java.util.List;
  * calls block, and the connection's namespace applies.
  */
 public interface StartCalls {
-  /** Identifies one attempt of an application to start. */
+  /**
+   * Identifies one attempt of an application to start.
+   *
+   * @param program the main class, which distinguishes a job from a service of the same version
+   * @param sharedLayers the named shared layers that the application reads
+   */
   record Attempt(
       String prefix,
       String application,
@@ -17,30 +22,7 @@ public interface StartCalls {
       String version,
       long id,
       String program,
-      List<String> sharedLayers) {
-    /**
-     * Creates a startup attempt of an application that reads no named shared layers (sets of
-     * properties that several applications use).
-     */
-    public Attempt(
-        String prefix,
-        String application,
-        List<String> profiles,
-        String version,
-        long id,
-        String program) {
-      this(prefix, application, profiles, version, id, program, List.of());
-    }
-
-    /**
-     * Creates a startup attempt without {@code program}, the main class that distinguishes a job
-     * from a service of the same version.
-     */
-    public Attempt(
-        String prefix, String application, List<String> profiles, String version, long id) {
-      this(prefix, application, profiles, version, id, "");
-    }
-  }
+      List<String> sharedLayers) {}
 
   /**
    * The store's response to a startup attempt.
@@ -53,8 +35,7 @@ public interface StartCalls {
 
   /**
    * Reports that an application is about to start, and returns which configuration values it should
-   * start with. Fails with {@code NOT_SUPPORTED} if the attempt names shared layers (properties
-   * that several applications use) and the member is too old to support them.
+   * start with. Fails with {@code NOT_SUPPORTED} on etcd.
    *
    * @param round when asking again after the verdict {@code WAIT}, the round of that response
    * @param waited when asking again after {@code WAIT}, whether other startup attempts that have
@@ -79,10 +60,4 @@ public interface StartCalls {
    *     match that revision, because other values have changed since the start
    */
   void confirm(Attempt attempt, long revision, boolean allValues);
-
-  /**
-   * Returns whether the store can erase the old values of an application's keys from its history.
-   * Plain etcd cannot.
-   */
-  boolean canPurge();
 }

@@ -59,6 +59,8 @@ class PemFileTest {
         (one + two).replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8),
         ("\ufeff" + one + two).getBytes(StandardCharsets.UTF_8),
         (one + two).getBytes(StandardCharsets.UTF_16),
+        (one + two).getBytes(StandardCharsets.UTF_16LE),
+        ("# Behörde\n" + one + two).getBytes(StandardCharsets.ISO_8859_1),
         ("\ufeff" + one + two).getBytes(StandardCharsets.UTF_16LE));
   }
 

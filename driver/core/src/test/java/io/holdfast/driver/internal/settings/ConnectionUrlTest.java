@@ -126,7 +126,7 @@ class ConnectionUrlTest {
     InvalidUrlException refused =
         assertThrows(InvalidUrlException.class, () -> parse("etcd://h?" + name + "=1"));
     assertEquals(
-        "unknown property `" + name + "`; see docs/java/driver-properties.md for the valid names",
+        "unknown property `" + name + "`; see docs/reference/settings.md for the valid names",
         refused.getMessage());
     assertEquals(Optional.empty(), refused.nearestProperty());
   }

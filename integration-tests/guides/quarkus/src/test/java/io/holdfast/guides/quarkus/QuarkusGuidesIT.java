@@ -101,7 +101,8 @@ class QuarkusGuidesIT {
 
   /** The guide's lines for the other gRPC client, without the one that they replace. */
   private static String[] vertxClient() throws IOException {
-    String page = Files.readString(Flavor.launcher().resolveSibling("docs/guides/grpc-client.md"));
+    String page =
+        Files.readString(Flavor.launcher().resolveSibling("docs/applications/other-clients.md"));
     String lines = page.replaceFirst("(?s).*Vert.x client.*?```properties\n(.*?)```.*", "$1");
     return (lines + "quarkus.grpc.clients.store.ssl.trust-store=")
         .lines()
@@ -185,7 +186,7 @@ class QuarkusGuidesIT {
   @Order(2)
   void flagsFollowTheStoreAndInvalidDefinitionsAreRejected() throws IOException {
     String page =
-        Files.readString(Flavor.launcher().resolveSibling("docs/guides/feature-flags.md"));
+        Files.readString(Flavor.launcher().resolveSibling("docs/applications/feature-flags.md"));
     String definitions = page.replaceFirst("(?s).*?```json\n(.*?)```.*", "$1");
     BooleanSupplier express = () -> get("/checkout?id=al&email=al@example.com").equals("express");
     staying.await("DISABLED; starting without it");

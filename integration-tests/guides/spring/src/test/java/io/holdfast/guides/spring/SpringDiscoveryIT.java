@@ -45,6 +45,7 @@ import org.springframework.context.event.EventListener;
 
 /** Spring Cloud's events and switches, metadata, and a start from the local cache. */
 @Tag("process")
+@Tag("framework-changes")
 class SpringDiscoveryIT {
   private static Cluster cluster;
   private static Connection store;
@@ -113,6 +114,7 @@ class SpringDiscoveryIT {
         .properties(
             "spring.application.name=router",
             "holdfast.config.url=etcd://" + cluster.endpoints(),
+            "holdfast.config.in-tests=enabled",
             "holdfast.config.startup-timeout=2m",
             "holdfast.discovery.address=127.0.0.1",
             "holdfast.discovery.port=8080",

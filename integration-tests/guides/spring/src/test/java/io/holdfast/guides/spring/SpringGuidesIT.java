@@ -46,6 +46,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.web.client.RestClient;
 
 /**
@@ -76,6 +77,7 @@ class SpringGuidesIT {
     return new SpringApplicationBuilder(Orders.class)
         .properties(
             "spring.application.name=orders",
+            "holdfast.config.in-tests=enabled",
             "holdfast.discovery.register=true",
             "holdfast.config.startup-timeout=2m",
             "server.address=127.0.0.1",
@@ -123,7 +125,7 @@ class SpringGuidesIT {
   @Order(0) // Before another context replaces OpenFeature's global provider.
   void flagsFollowTheStoreAndInvalidDefinitionsAreRejected() throws IOException {
     String page =
-        Files.readString(Flavor.launcher().resolveSibling("docs/guides/feature-flags.md"));
+        Files.readString(Flavor.launcher().resolveSibling("docs/applications/feature-flags.md"));
     String definitions = page.replaceFirst("(?s).*?```json\n(.*?)```.*", "$1");
     Connection store = leaving.getBean(Connection.class);
     Client flags = staying.getBean(Client.class);
@@ -169,7 +171,10 @@ class SpringGuidesIT {
         BooleanSupplier express =
             () -> provider.getBooleanEvaluation("express-checkout", false, staff).getValue();
         assertEquals(3, provider.getIntegerEvaluation("size", 0, staff).getValue());
-        assertFalse(express.getAsBoolean());
+        // The creation of a singleton is startup code, which must not hold the flags back.
+        ((GenericApplicationContext) late)
+            .registerBean("atStartup", Boolean.class, express::getAsBoolean);
+        assertFalse(late.getBean("atStartup", Boolean.class));
         HoldfastConfig config = late.getBean(HoldfastConfig.class);
         await("the report", () -> reports(forced).contains("flagd (partly applied)"));
         assertEquals(

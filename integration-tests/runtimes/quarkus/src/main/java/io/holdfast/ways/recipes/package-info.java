@@ -1,2 +1,2 @@
-/** The code of docs/java/config-recipes.md, and the topic through which a test runs it. */
+/** The code of docs/applications/microprofile.md, and the topic through which a test runs it. */
 package io.holdfast.ways.recipes;

@@ -1,14 +1,13 @@
 package io.holdfast.server.app.cluster;
 
-import io.holdfast.formats.text.SavedText;
+import io.holdfast.api.internal.SecretFile;
 import io.holdfast.server.auth.User;
 import io.holdfast.server.backupfile.BackupStatus;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.text.TerminalText;
 import io.holdfast.server.member.duty.Protection;
 import io.holdfast.server.member.usecase.PasswordHasher;
 import io.holdfast.server.mvcc.Key;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -50,7 +49,7 @@ record BackupProtection(ClusterFolder folder, BackupStatus backup) {
       folder.warn(
           "root keeps the password that it has in the backup. Write that into "
               + folder.root().resolve(ClusterFolder.PASSWORD)
-              + ", or reset it: see \"Lost root password\" in docs/security/authentication.md");
+              + ", or reset it: see \"Lost root password\" in docs/operate/access.md");
     }
   }
 
@@ -70,9 +69,7 @@ record BackupProtection(ClusterFolder folder, BackupStatus backup) {
 
   private Optional<String> password(Path file) throws IOException {
     return folder.change().exists(file)
-        ? SavedText.of(Files.readAllBytes(folder.change().current(file)))
-            .lines()
-            .findFirst()
+        ? Optional.of(SecretFile.firstLine(folder.change().current(file)))
             .filter(line -> !line.isEmpty())
         : Optional.empty();
   }

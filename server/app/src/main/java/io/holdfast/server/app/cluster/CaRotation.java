@@ -45,7 +45,7 @@ final class CaRotation {
       if (!certificates.isManaged(member)) {
         throw ClusterFolder.failure(
             member.name() + " has TLS files that are not from this folder",
-            "Rotate the CAs as docs/security/tls.md describes.");
+            "Rotate the CAs as docs/operate/tls.md describes.");
       }
     }
     Step due = due();

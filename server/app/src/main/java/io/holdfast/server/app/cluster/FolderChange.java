@@ -1,9 +1,10 @@
 package io.holdfast.server.app.cluster;
 
 import io.holdfast.api.internal.PlatformFiles;
-import io.holdfast.formats.text.SavedText;
+import io.holdfast.api.internal.TextFile;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -82,8 +83,8 @@ final class FolderChange implements AutoCloseable {
 
   String read(Path file) throws IOException {
     try {
-      return SavedText.of(Files.readAllBytes(current(file)));
-    } catch (IllegalArgumentException otherEncoding) {
+      return TextFile.decode(Files.readAllBytes(current(file)));
+    } catch (CharConversionException otherEncoding) {
       throw new IOException(file + ": " + otherEncoding.getMessage(), otherEncoding);
     }
   }

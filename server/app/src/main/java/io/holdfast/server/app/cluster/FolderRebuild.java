@@ -199,7 +199,7 @@ final class FolderRebuild {
       folder.warn(
           "root's password is unknown: write it into "
               + folder.root().resolve(ClusterFolder.PASSWORD)
-              + ", or reset it as docs/security/authentication.md describes");
+              + ", or reset it as docs/operate/access.md describes");
     }
     if (!createdCas && certificates.areFromCurrentCa(Side.PEER)) {
       certificates.renew(days);

@@ -1,8 +1,8 @@
 package io.holdfast.server.app.diagnosis;
 
 import com.google.common.collect.Lists;
-import io.holdfast.server.app.ServerOptions;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.backupfile.BackupDirectory;
 import io.holdfast.server.backupfile.NewestBackup;
 import io.holdfast.server.backupfile.archive.ArchivePlace;

@@ -1,8 +1,8 @@
 package io.holdfast.server.app.diagnosis;
 
 import io.holdfast.api.internal.PlatformFiles;
-import io.holdfast.server.app.ServerOptions;
 import io.holdfast.server.app.diagnosis.Finding.Weight;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.disk.EtcdFiles;
 import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.disk.SpacePlan;

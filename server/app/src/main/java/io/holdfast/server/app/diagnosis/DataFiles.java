@@ -1,6 +1,6 @@
 package io.holdfast.server.app.diagnosis;
 
-import io.holdfast.server.app.ServerOptions;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.disk.SetAside;
 import java.io.File;
 import java.io.IOException;

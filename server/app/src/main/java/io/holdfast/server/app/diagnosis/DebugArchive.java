@@ -2,9 +2,9 @@ package io.holdfast.server.app.diagnosis;
 
 import io.holdfast.api.internal.Platform;
 import io.holdfast.api.internal.PlatformFiles;
-import io.holdfast.server.app.ServerOptions;
 import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.Flags;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.log.Logs;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;

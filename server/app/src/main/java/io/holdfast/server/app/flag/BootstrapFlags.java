@@ -1,10 +1,10 @@
 package io.holdfast.server.app.flag;
 
-import io.holdfast.formats.text.SavedText;
+import io.holdfast.api.internal.SecretFile;
 import io.holdfast.server.member.config.AuthOptions;
 import io.holdfast.server.member.config.BootstrapOptions;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -99,10 +99,13 @@ public final class BootstrapFlags {
   private static String password(FlagValues values, Path file) {
     String password;
     try {
-      password = SavedText.of(Files.readAllBytes(file)).lines().findFirst().orElse("");
-    } catch (IOException | IllegalArgumentException e) {
+      password = SecretFile.firstLine(file);
+    } catch (IOException e) {
       throw values.unusable(
-          PASSWORD_FILE, "cannot be read (" + e + "); check the path and its permissions");
+          PASSWORD_FILE,
+          e instanceof FileSystemException content && content.getReason() != null
+              ? content.getReason()
+              : "cannot be read (" + e + "); check the path and its permissions");
     }
     long minimum = Math.max(1, values.whole(Flags.PASSWORD_MIN_LENGTH));
     if (password.codePoints().count() < minimum || !AuthOptions.fitsBcrypt(password)) {

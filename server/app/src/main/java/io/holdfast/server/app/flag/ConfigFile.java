@@ -1,6 +1,6 @@
 package io.holdfast.server.app.flag;
 
-import io.holdfast.formats.text.SavedText;
+import io.holdfast.formats.text.FileText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ final class ConfigFile {
   static Map<String, Setting> read(Setting named) {
     byte[] content = contentOf(named);
     try {
-      return parse(named.value(), withPlainBlanks(SavedText.of(content)));
+      return parse(named.value(), withPlainBlanks(FileText.read(content, false).text()));
     } catch (IllegalArgumentException otherEncoding) {
       throw new UsageException(named.value() + ": " + otherEncoding.getMessage());
     }

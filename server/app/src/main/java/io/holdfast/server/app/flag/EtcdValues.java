@@ -1,6 +1,6 @@
 package io.holdfast.server.app.flag;
 
-import io.holdfast.driver.shared.internal.GoDuration;
+import io.holdfast.driver.shared.internal.DurationText;
 import io.holdfast.server.app.flag.Flag.Support;
 import io.holdfast.server.input.CommaList;
 import java.math.BigInteger;
@@ -116,15 +116,13 @@ final class EtcdValues {
 
   /**
    * Returns the effective value of a duration flag, in a notation that Holdfast parses. etcd also
-   * accepts a leading sign, and microseconds written with the Greek letter mu. For some flags, a
-   * value that is too small is replaced by a minimum or by the default. An unparsable value is
-   * returned unchanged.
+   * accepts negative durations. For some flags, a value that is too small is replaced by a minimum
+   * or by the default. An unparsable value is returned unchanged.
    */
   private static String duration(Flag flag, String value) {
     boolean negative = value.startsWith("-");
-    String unsigned =
-        (negative || value.startsWith("+") ? value.substring(1) : value).replace("\u03bcs", "us");
-    Optional<Duration> parsed = GoDuration.parse(unsigned);
+    String unsigned = negative || value.startsWith("+") ? value.substring(1) : value;
+    Optional<Duration> parsed = DurationText.parse(unsigned);
     if (parsed.isEmpty()) {
       return value;
     }

@@ -56,7 +56,7 @@ public final class FlagHelp {
       - Docker env files have no inline comments: a `#` after a value is part of the value, and the
         member logs a warning.
       - Values that etcd adjusts, such as `--snapshot-count=0`, are
-        [adjusted with a warning](compatibility.md#flag-values).
+        [adjusted with a warning](etcd-compatibility.md#flag-values).
       - An invalid value stops the member from starting. The error names the flag, variable or key as
         you wrote it, or the line of the file.
 
@@ -153,7 +153,7 @@ public final class FlagHelp {
   }
 
   /**
-   * The rows of docs/reference/compatibility.md about another program's flags.
+   * The rows of docs/reference/etcd-compatibility.md about another program's flags.
    *
    * @param names of that program's flags
    */

@@ -1,6 +1,6 @@
 package io.holdfast.server.app.flag;
 
-import io.holdfast.server.input.Spelling;
+import io.holdfast.api.internal.Spelling;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.holdfast.server.app.flag;
 
-import io.holdfast.driver.shared.internal.GoDuration;
+import io.holdfast.driver.shared.internal.DurationText;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.input.MemberUrl;
 import java.math.BigDecimal;
@@ -99,7 +99,7 @@ public sealed interface FlagType {
 
     @Override
     public Optional<String> problemWith(String value) {
-      return GoDuration.parse(value).isPresent()
+      return DurationText.parse(value).isPresent()
           ? Optional.empty()
           : Optional.of("invalid duration; use a value such as 5s, 250ms or 1h30m");
     }

@@ -1,6 +1,6 @@
 package io.holdfast.server.app.flag;
 
-import io.holdfast.driver.shared.internal.GoDuration;
+import io.holdfast.driver.shared.internal.DurationText;
 import io.holdfast.server.app.flag.Flag.Support;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.input.MemberUrl;
@@ -158,7 +158,7 @@ public final class FlagValues {
   }
 
   public Duration duration(Flag flag) {
-    return GoDuration.parse(text(flag))
+    return DurationText.parse(text(flag))
         .orElseThrow(() -> new IllegalStateException("unchecked duration of --" + flag.name()));
   }
 

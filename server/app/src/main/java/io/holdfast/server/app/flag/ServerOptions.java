@@ -1,5 +1,6 @@
-package io.holdfast.server.app;
+package io.holdfast.server.app.flag;
 
+import io.holdfast.server.console.ConsoleSso;
 import io.holdfast.server.crypto.KeySource;
 import io.holdfast.server.input.MemberUrl;
 import io.holdfast.server.logfile.LogRotation;
@@ -12,8 +13,7 @@ import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.config.Discovery;
 import io.holdfast.server.member.config.IntegrityOptions;
 import io.holdfast.server.member.config.StatefulSet;
-import io.holdfast.server.rest.AccessControl;
-import io.holdfast.server.rest.ConsoleSso;
+import io.holdfast.server.rest.http.AccessControl;
 import io.holdfast.server.tls.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;

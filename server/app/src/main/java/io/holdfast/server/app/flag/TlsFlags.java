@@ -85,12 +85,6 @@ public final class TlsFlags {
           new FlagType.Choice(List.of("", "TLS1.2", "TLS1.3")),
           "",
           "Maximum TLS version. Defaults to the newest supported version.");
-  public static final Flag TLS_PROVIDER =
-      used(
-          "tls-provider",
-          new FlagType.Choice(List.of("jdk", "boringssl")),
-          "jdk",
-          "Members always use the JDK's TLS. boringssl is accepted, and ignored with a warning.");
 
   private TlsFlags() {}
 

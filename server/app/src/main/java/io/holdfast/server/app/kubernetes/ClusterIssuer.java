@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The issuer of the service account tokens in this pod's cluster. Its name differs between
- * distributions, and often is not an address that a pod can use; see ADR 95.
+ * distributions, and often is not an address that a pod can use; see ADR 55.
  */
 public final class ClusterIssuer {
   private static final String KEYS = "/openid/v1/jwks";

@@ -4,7 +4,7 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.rest.AccessControl;
+import io.holdfast.server.rest.http.AccessControl;
 import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.RequestObserver;
 import io.vertx.core.buffer.Buffer;

@@ -1,4 +1,4 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.app.openapi;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.server.rest.http.ContentTypes;

@@ -1,7 +1,7 @@
 package io.holdfast.server.cli.certificate;
 
-import io.holdfast.server.cli.Output;
-import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.access.Output;
+import io.holdfast.server.cli.text.Notes;
 import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.tls.DevelopmentCa;
 import java.net.InetAddress;

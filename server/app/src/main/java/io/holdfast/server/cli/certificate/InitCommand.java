@@ -1,7 +1,7 @@
 package io.holdfast.server.cli.certificate;
 
 import io.holdfast.api.internal.Platform;
-import io.holdfast.server.cli.Output;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.error.StartupException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,12 +20,6 @@ import java.util.concurrent.TimeoutException;
 
 /** One of the processes of the demonstration. Its last lines are kept, to be shown if it fails. */
 final class DemoChild implements AutoCloseable {
-  /** Set by the launcher; without it the place in the source tree is tried. */
-  private static final String JAR_PROPERTY = "holdfast.demo.jar";
-
-  private static final Path JAR_IN_TREE =
-      Path.of("integration-tests", "demo", "target", "quarkus-app", "quarkus-run.jar");
-
   /** The launcher's JVM options that select the class cache, and those that suppress warnings. */
   private static final String CLASS_CACHE_OPTIONS =
       "--.*|-Xlog:.*=off|-XX:(AOTCache=|SharedArchiveFile=|-AOT|[+]Unlock|[+]IgnoreUnrecognized"
@@ -78,23 +71,6 @@ final class DemoChild implements AutoCloseable {
     return process.pid();
   }
 
-  /**
-   * The packaged application.
-   *
-   * @throws StartupException when it has not been built
-   */
-  static Path applicationJar() {
-    Path jar = Path.of(System.getProperty(JAR_PROPERTY, JAR_IN_TREE.toString()));
-    if (!Files.isRegularFile(jar)) {
-      throw new StartupException(
-          "the demo application is not built: "
-              + jar
-              + " is missing; run ./holdfast demo, which"
-              + " builds it");
-    }
-    return jar;
-  }
-
   /** Runs a store of its own in a folder. */
   static DemoChild store(Path folder, int clientPort, int peerPort) throws IOException {
     List<String> command = java();
@@ -107,7 +83,7 @@ final class DemoChild implements AutoCloseable {
     command.add("--listen-client-urls=http://127.0.0.1:" + clientPort);
     command.add("--advertise-client-urls=http://127.0.0.1:" + clientPort);
     command.add("--listen-peer-urls=http://127.0.0.1:" + peerPort);
-    return start("store", command);
+    return start("store", new ProcessBuilder(command));
   }
 
   /** Runs the application against the store; it waits for the store by itself. */
@@ -119,7 +95,10 @@ final class DemoChild implements AutoCloseable {
     command.add("-Dquarkus.http.port=" + httpPort);
     command.addAll(List.of(options));
     command.addAll(List.of("-jar", jar.toString()));
-    return start("application", command);
+    // Quarkus would read config/application.properties and .env in the user's directory.
+    ProcessBuilder builder = new ProcessBuilder(command).directory(jar.getParent().toFile());
+    builder.environment().keySet().removeIf(name -> name.matches("(HOLDFAST|QUARKUS)_.*"));
+    return start("application", builder);
   }
 
   /** Starts a client command of this program; its errors are part of its output. */
@@ -151,8 +130,8 @@ final class DemoChild implements AutoCloseable {
     return command;
   }
 
-  private static DemoChild start(String name, List<String> command) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+  private static DemoChild start(String name, ProcessBuilder builder) throws IOException {
+    builder.redirectErrorStream(true);
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ETCD_"));
     return new DemoChild(name, builder);
   }

@@ -27,10 +27,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "demo",
-    description = {
-      "Run a server and a sample application with live configuration.",
-      "It needs a clone of the sources. In a package, run the examples as its README.txt describes."
-    },
+    description = "Run a server and a sample application with live configuration.",
     footer = {
       "",
       "Examples:",
@@ -77,12 +74,12 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Path jar = DemoChild.applicationJar();
     int store = clientPort > 0 ? clientPort : portNear(STORE_PORT);
     int application = httpPort > 0 ? httpPort : portNear(APPLICATION_PORT);
     PrintWriter out = spec.commandLine().getOut();
     Path folder = Files.createTempDirectory("holdfast-demo");
     try (DemoFolder cleaned = new DemoFolder(folder)) {
+      Path jar = DemoApplication.jar(folder.resolve("application"));
       if (rollout) {
         new RolloutDemo(out, store).run(cleaned, jar, application);
         return 0;
@@ -127,7 +124,12 @@ public final class DemoCommand implements Callable<Integer> {
 
   private static void instructions(PrintWriter out, int store, int application, long storePid) {
     String endpoint = "127.0.0.1:" + store;
-    String endpoints = store == STORE_PORT ? "" : " --endpoints " + endpoint;
+    // The user's variables may name another store, which these commands must not change.
+    boolean isDefault =
+        store == STORE_PORT
+            && System.getenv("HOLDFAST_ENDPOINTS") == null
+            && System.getenv("ETCDCTL_ENDPOINTS") == null;
+    String endpoints = isDefault ? "" : " --endpoints " + endpoint;
     String json =
         "{\"key\":\"" + base64(KEY) + "\",\"value\":\"" + base64(GREETING + " from curl") + "\"}";
     say(out, "");

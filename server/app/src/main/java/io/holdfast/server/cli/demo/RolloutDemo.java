@@ -67,12 +67,7 @@ final class RolloutDemo {
       httpPorts.add(port);
       children.add(
           0,
-          DemoChild.application(
-              jar,
-              storePort,
-              port,
-              "-Dholdfast.config.report=true",
-              "-Dholdfast.config.instance=demo-" + number));
+          DemoChild.application(jar, storePort, port, "-Dholdfast.config.instance=demo-" + number));
     }
     for (DemoChild instance : children.subList(0, INSTANCES)) {
       instance.awaitLine("Listening on: http://");

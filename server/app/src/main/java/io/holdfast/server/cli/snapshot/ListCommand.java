@@ -1,7 +1,7 @@
 package io.holdfast.server.cli.snapshot;
 
 import io.holdfast.server.backupfile.archive.Chain;
-import io.holdfast.server.cli.Table;
+import io.holdfast.server.cli.text.Table;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

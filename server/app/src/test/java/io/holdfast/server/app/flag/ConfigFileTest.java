@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.input.SavedForm;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -116,6 +117,16 @@ class ConfigFileTest {
     assertEquals(List.of("stderr"), values.words(Flags.LOG_OUTPUTS));
     assertEquals("quay", values.text(TlsFlags.PEER_CERT_ALLOWED_CN));
     assertEquals(List.of(), values.warnings());
+  }
+
+  @Test
+  void anotherEncodingIsRefusedWithItsPosition(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("f.yml");
+    Files.writeString(file, "data-dir: data\nname: café\n", StandardCharsets.ISO_8859_1);
+    Map<String, String> flags = Map.of("config-file", file.toString());
+    assertEquals(
+        file + ": line 2, column 10: not valid UTF-8; save it as UTF-8",
+        assertThrows(UsageException.class, () -> FlagValues.of(flags, Map.of())).getMessage());
   }
 
   /** As they come with what is copied from a web page, or typed on a Japanese keyboard. */

@@ -3,9 +3,7 @@ package io.holdfast.server.app.flag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.driver.shared.internal.GoDuration;
 import io.holdfast.server.input.MemberUrl;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -16,28 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("unit")
 class FlagTypeTest {
-  @ParameterizedTest
-  @CsvSource({
-    "0,0",
-    "0s,0",
-    "5s,5000000000",
-    "250ms,250000000",
-    "1h30m,5400000000000",
-    "1.5s,1500000000",
-    ".5ms,500000",
-    "600000000000ns,600000000000",
-    "3us,3000"
-  })
-  void durationsAreReadAsGoWritesThem(String text, long nanos) {
-    assertEquals(Optional.of(Duration.ofNanos(nanos)), GoDuration.parse(text));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"", "5", "s", "5 s", "-5s", "5x", "1h-3m", "99999999999h", "5s5"})
-  void whatIsNoDurationIsRefused(String text) {
-    assertEquals(Optional.empty(), GoDuration.parse(text));
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -17,9 +17,10 @@ import org.junit.jupiter.api.Test;
 @Tag("unit")
 class FlagsTest {
   /** The tests run in the server's folder; the page lies beside it. */
-  private static final Path PAGE = Path.of("..", "docs", "reference/flags.md");
+  private static final Path PAGE = Path.of("../..", "docs", "reference/flags.md");
 
-  private static final Path COMPATIBILITY = Path.of("..", "docs", "reference/compatibility.md");
+  private static final Path COMPATIBILITY =
+      Path.of("../..", "docs", "reference/etcd-compatibility.md");
 
   @Test
   void everyDefaultIsAcceptedByItsOwnFlag() {
@@ -89,6 +90,6 @@ class FlagsTest {
     assertEquals(
         FlagHelp.comparison(names),
         page.substring(from, to),
-        "docs/reference/compatibility.md is out of step; run this test with -Dholdfast.docs.update=true");
+        "docs/reference/etcd-compatibility.md is out of step; run this test with -Dholdfast.docs.update=true");
   }
 }

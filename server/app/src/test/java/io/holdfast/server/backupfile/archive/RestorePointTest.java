@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.disk.RealDisk;
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

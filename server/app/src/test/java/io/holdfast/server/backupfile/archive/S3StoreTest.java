@@ -15,6 +15,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.holdfast.server.disk.NoSpaceException;
 import io.holdfast.server.disk.RealDisk;
+import io.holdfast.server.input.SavedForm;
 import io.holdfast.server.tls.TestAuthority;
 import io.holdfast.server.tls.TestServers;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -259,10 +261,28 @@ class S3StoreTest {
   }
 
   @Test
+  void credentialsAreReadHoweverTheyWereSavedOrRefusedWithTheCause() throws IOException {
+    Files.write(token, SavedForm.UTF_16_OF_WINDOWS.save("hidden.first\n"));
+    assertEquals(6_000_000_000L, withWebIdentity().sizeBytes("chain"));
+
+    String profile = "# für Backups\naws_access_key_id=id\naws_secret_access_key=secret\n";
+    CredentialsFile credentials = new CredentialsFile(token);
+    for (SavedForm form : SavedForm.values()) {
+      Files.write(token, form.save(profile));
+      assertEquals("secret", credentials.current().secretKey(), form.name());
+    }
+    Files.writeString(token, profile, StandardCharsets.ISO_8859_1);
+    String refusal = assertThrows(IOException.class, credentials::current).getMessage();
+    assertTrue(refusal.contains("not UTF-8 at line 1; save it as UTF-8"), refusal);
+  }
+
+  @Test
   void anUnusableTokenFileIsReportedAtOnce() throws IOException {
     Files.writeString(token, "\n");
     assertTrue(
-        assertThrows(IOException.class, this::withWebIdentity).getMessage().contains("one token"));
+        assertThrows(IOException.class, this::withWebIdentity)
+            .getMessage()
+            .contains("only a token"));
     Files.delete(token);
     assertTrue(
         assertThrows(IOException.class, this::withWebIdentity)

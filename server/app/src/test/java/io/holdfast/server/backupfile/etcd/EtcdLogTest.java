@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.RealDisk;
 import io.holdfast.server.snapshot.SnapshotDamagedException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,12 +107,8 @@ class EtcdLogTest {
     EtcdLog found = EtcdLog.read(disk, directory.resolve("member/wal"), storedIndex);
     List<Integer> requests = new ArrayList<>();
     found.forEach(
-        request -> {
-          ProtobufFields fields = new ProtobufFields("a request", request);
-          fields.next();
-          fields.next();
-          requests.add(fields.number());
-        });
+        request ->
+            requests.add(Collections.max(UnknownFieldSet.parseFrom(request).asMap().keySet())));
     assertEquals(requests.size(), found.changes());
     return requests;
   }

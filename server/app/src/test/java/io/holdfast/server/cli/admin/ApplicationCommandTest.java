@@ -22,12 +22,14 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -134,7 +136,13 @@ class ApplicationCommandTest {
     assertEquals(
         lines,
         succeed("shop --password-dir=SECRETS --profiles=dev,prod+mysql --require-approval=prod"));
-    assertFalse(lines.containsKey("holdfast.config.on-failed-start"));
+    assertEquals(
+        Set.of(
+            "%dev.holdfast.config.url",
+            "%prod.holdfast.config.url",
+            "holdfast.config.application",
+            "holdfast.config.local-cache"),
+        lines.keySet());
     String url =
         lines.getProperty("%prod.holdfast.config.url").replaceFirst("@[^?]+", "@" + endpoint());
     try (Connection instance = Drivers.connect(url + "&" + PATIENT)) {
@@ -210,7 +218,7 @@ class ApplicationCommandTest {
   void anOpenStoreWithoutAKeyGetsOnlyTheLayers() throws Exception {
     connect(LiveMember.start(directory.resolve("data")));
 
-    refuse("shop", "--no-encryption");
+    refuse("shop", ". To do without, add --no-encryption");
     refuse("shop --no-encryption --require-approval=prod", "require authentication");
 
     assertFalse(
@@ -260,7 +268,10 @@ class ApplicationCommandTest {
     Result result = run(arguments);
     assertEquals(0, result.exit(), result::toString);
     Properties lines = new Properties();
-    lines.load(new StringReader("port=8080" + result.out()));
+    assertFalse(result.out().contains(directory.toString()), result::out);
+    String variable = URLEncoder.encode(secrets().toString(), UTF_8).replace("+", "%20");
+    String expanded = result.out().replace("${HOLDFAST_SECRETS_DIR:secrets}", variable);
+    lines.load(new StringReader("port=8080" + expanded));
     assertEquals("8080", lines.remove("port"));
     return lines;
   }

@@ -5,13 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.server.app.ServerOptions;
 import io.holdfast.server.app.ServerOptionsReader;
 import io.holdfast.server.app.flag.FlagValues;
+import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.UsageException;
+import io.holdfast.server.input.SavedForm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -47,6 +49,18 @@ class InitCommandTest {
   private static ServerOptions read(Path folder) {
     return ServerOptionsReader.read(
         FlagValues.of(Map.of("config-file", folder.resolve("holdfast.yaml").toString()), Map.of()));
+  }
+
+  @Test
+  void anEditedRootPasswordIsReadOrRefusedWithTheCause() throws IOException {
+    assertEquals(0, init("n1"));
+    Path member = directory.resolve("cluster/n1");
+    Path file = member.resolve("initial-root-password");
+    Files.write(file, SavedForm.UTF_16_OF_WINDOWS.save("ein grünes Passwort\n"));
+    assertEquals(Optional.of("ein grünes Passwort"), read(member).bootstrap().rootPassword());
+    Files.writeString(file, "ein grünes Passwort", StandardCharsets.ISO_8859_1);
+    String refusal = assertThrows(UsageException.class, () -> read(member)).getMessage();
+    assertTrue(refusal.endsWith("not UTF-8 at line 1; save it as UTF-8"), refusal);
   }
 
   @Test

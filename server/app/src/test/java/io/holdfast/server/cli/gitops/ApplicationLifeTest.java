@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.RolloutCommand;
 import io.holdfast.server.cli.application.ApplicationCommand;
 import io.holdfast.server.cli.content.CopyCommand;
@@ -97,7 +98,7 @@ class ApplicationLifeTest extends GitOpsFixture {
     admin("application create old").exits(0);
     assertEquals(
         "config/old,prod/zone\nconfig/old/region\n",
-        admin("encryption unmask --application=old").exits(0).out());
+        admin("encryption unmask --application=old").exits(2).out());
     admin("encryption unmask --application=old --yes " + member("olga", "old-editors")).exits(5);
     admin("config show old").exits(0).omits("north");
     admin("encryption unmask --application=old --yes").exits(0);
@@ -179,7 +180,7 @@ class ApplicationLifeTest extends GitOpsFixture {
         .exits(0)
         .says("20 -> 30", "password holds a secret", "draft approve up@next,prod")
         .omits("hunter");
-    admin("draft approve up@next,prod").exits(0);
+    admin("draft approve " + reviewed("up@next,prod")).exits(0);
     admin("rollout start up " + editor).exits(0);
     assertEquals(
         Map.of("pool.size", "30", "token", "hunter3", "db.url", "pg://c", "mq", "mq://a:hunter4@b"),
@@ -217,13 +218,13 @@ class ApplicationLifeTest extends GitOpsFixture {
     long before = revision();
     admin("application delete gone --yes " + editor).exits(5);
     admin("application delete gone")
-        .exits(0)
+        .exits(2)
         .says("config/gone,prod/ with 1 key", "role gone-editors", "user gone-prod", "draft left")
         .omits("gone-too");
     assertEquals(before, revision());
-    admin("application delete gone --yes").exits(5).says("needs approval");
+    admin("application delete gone --yes").exits(ExitCodes.AWAITS_APPROVAL).says("needs approval");
     assertEquals(Map.of("name", "former"), properties("gone", "prod"));
-    admin("draft approve delete-application@gone " + approver).exits(0);
+    admin("draft approve " + reviewed("delete-application@gone") + " " + approver).exits(0);
     admin("application delete gone --yes").exits(0);
     admin("application delete gone").exits(1).says("no application");
 
@@ -273,14 +274,16 @@ class ApplicationLifeTest extends GitOpsFixture {
     List.of("ldap.bindpw", "ssl.storepass", "ssl.keypass")
         .forEach(name -> put("py/" + name, "hunter"));
     admin(show + "--expand").exits(0).omits("db1");
-    admin(show + "--format=env").exits(0).omits("db1");
+    admin(show + "--format=env --no-secrets").exits(0).omits("db1");
     admin("encryption unmask --application=py --yes").exits(0);
-    admin(show + "--format=env")
+    admin(show + "--format=env --no-secrets")
         .exits(0)
-        .says("DB_URL='pg://db1:5432'\n", "login is left out", "loop still", "--reveal")
+        .says("DB_URL='pg://db1:5432'\n", "login is left out", "loop still")
         .omits("hunter");
     admin(show + "--format=properties --reveal").says("login=a hunter\n");
-    admin(show + "--format=json").says("\"db.url\": \"pg://db1:5432\"").omits("hunter");
+    admin(show + "--format=json --no-secrets")
+        .says("\"db.url\": \"pg://db1:5432\"")
+        .omits("hunter");
     admin(show + "--expand -w json").says("pg://db1:5432").omits("hunter");
 
     assertEquals(
@@ -310,13 +313,13 @@ class ApplicationLifeTest extends GitOpsFixture {
             "2")
         .forEach((key, value) -> put("sh/" + key, value));
     admin("encryption unmask --application=sh --yes").exits(0);
-    file(
-        "env",
-        admin("config show sh --format=env")
-            .exits(0)
-            .says("PATH is left out", "A_B is left out")
-            .out());
-    admin("config show sh --format=env --env-prefix=APP_").says("APP_PATH='.'");
+    admin("config show sh --format=env").exits(1).says("PATH is left out", "RANDOM is left out");
+    String prefixed = "config show sh --format=env --env-prefix=APP_";
+    assertEquals("", admin(prefixed).exits(1).says("APP_A_B is left out").out());
+    store.delete(prefix + "sh/a-b");
+    admin(prefixed).exits(0).says("APP_PATH='.'");
+    List.of("random", "optind", "path").forEach(name -> store.delete(prefix + "sh/" + name));
+    file("env", admin("config show sh --format=env").exits(0).out());
     Path output = work.resolve("output");
     assertEquals(
         0,
@@ -339,6 +342,9 @@ class ApplicationLifeTest extends GitOpsFixture {
     Files.writeString(file, "second\n");
     Administration.of(store).users().changePassword("ci", "second".toCharArray());
     Administration.of(store).rollouts().promote("renewed");
+    store.put(
+        "holdfast/instances/slow/1",
+        "{\"id\":\"a1\",\"revision\":%d,\"prefixes\":[\"config/slow/\"]}".formatted(revision()));
     renewed.get().exits(0);
     CompletableFuture<Result> expired = startAndWait("expired", file);
     Administration.of(store).users().changePassword("ci", "third".toCharArray());

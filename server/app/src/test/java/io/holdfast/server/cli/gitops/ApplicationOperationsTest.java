@@ -351,7 +351,7 @@ class ApplicationOperationsTest extends GitOpsFixture {
 
   @Test
   void aStoreWithoutTheseCallsIsNamedAsTheCause() throws Exception {
-    Server earlier =
+    Server etcd =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .build()
             .start();
@@ -365,11 +365,11 @@ class ApplicationOperationsTest extends GitOpsFixture {
                   messages.add(thrown.getMessage());
                   return 1;
                 })
-            .execute((words + earlier.getPort()).split(" ", -1));
-        assertTrue(messages.toString().contains("an earlier release"), command + messages);
+            .execute((words + etcd.getPort()).split(" ", -1));
+        assertTrue(messages.toString().contains("etcd does not have"), command + messages);
       }
     } finally {
-      earlier.shutdownNow().awaitTermination();
+      etcd.shutdownNow().awaitTermination();
     }
   }
 }

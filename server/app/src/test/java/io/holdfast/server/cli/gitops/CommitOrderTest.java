@@ -2,6 +2,7 @@ package io.holdfast.server.cli.gitops;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.holdfast.driver.admin.Administration;
@@ -46,6 +47,75 @@ class CommitOrderTest extends GitOpsFixture {
       git("commit", "--no-gpg-sign", "-m", "Resize");
       git("tag", "--no-sign", "v" + day);
     }
+  }
+
+  @Test
+  void applyReadsTheCommitByItself() throws Exception {
+    apply("-m", "Why").exits(0);
+    git("checkout", "v2");
+    apply().exits(ExitCodes.FAILED).says(OLDER);
+    assertEquals("3", keys().get("orders,prod/size"));
+  }
+
+  @Test
+  void applyRemovesWhatItWroteAndNothingElse() throws Exception {
+    file("orders/application.properties", "auth.disabled=true\npin=changeme\n");
+    file("till.yml", "size: 1\n");
+    apply().exits(0);
+    Path repository = folder;
+    folder = Files.createDirectory(work.resolve("other"));
+    file("orders/application.properties", "other=1\n");
+    file("vets.yml", "size: 1\n");
+    apply().exits(0);
+    folder = repository;
+    Map<String, String> all = keys();
+
+    apply("--exclude=till.yml", "--exclude=orders/application-dev.yaml").exits(0);
+    assertEquals(all, keys());
+
+    put("orders/pin", "hunter2");
+    all.put("orders/pin", "hunter2");
+    file("orders/application.properties", "");
+    Files.delete(folder.resolve("orders/application-dev.yaml"));
+    Files.delete(folder.resolve("till.yml"));
+    file("till", "../services/till");
+    plan().exits(0).says("not in the folder: till");
+    Files.delete(folder.resolve("till"));
+    plan("--exit-code").exits(ExitCodes.DRIFT).says("- auth.disabled");
+    apply().exits(0);
+    all.keySet().removeAll(List.of("orders/auth.disabled", "orders,dev/size", "till/size"));
+    assertEquals(all, keys());
+
+    plan("--exit-code").exits(ExitCodes.DRIFT).says("orders/pin", "--prune").omits("hunter2");
+    file(".holdfast-unmanaged", "pin\nother\n");
+    plan("--exit-code").exits(0);
+  }
+
+  @Test
+  void anotherCloneRemovesWhatApplyWroteButAnotherBranchDoesNot() throws Exception {
+    git("remote", "add", "origin", "https://ci:hunter2@example.org/acme/config.git");
+    apply().exits(0);
+    git("clone", folder.toString(), "../clone");
+    folder = work.resolve("clone");
+    git("remote", "set-url", "origin", "git@example.org:acme/config");
+    for (String start : List.of("v2", "v3")) {
+      git("checkout", start);
+      git("rm", "orders/application-dev.yaml");
+      git("commit", "--no-gpg-sign", "-m", "Delete");
+      apply("--profile=dev").exits(0);
+      assertEquals(start.equals("v2"), keys().containsKey("orders,dev/size"));
+    }
+  }
+
+  @Test
+  void applyRemovesWhatItsDraftWroteAlsoWithoutGit() throws Exception {
+    folder = Files.createDirectory(work.resolve("plain"));
+    file("orders.yml", "a: 1\nb: 1\n");
+    apply("--draft=d").exits(0);
+    Administration.of(store).rollouts().start("d@" + draft().id(), Plan.AT_ONCE);
+    file("orders.yml", "a: 1\n");
+    apply().exits(0);
+    assertEquals(Map.of("orders/a", "1"), keys());
   }
 
   @Test
@@ -96,9 +166,16 @@ class CommitOrderTest extends GitOpsFixture {
     String message = git("log", "-1", "--format=%h %s");
     apply("-m", message).exits(0);
     History.Scope scope = new History.Scope(prefix, "orders", Optional.empty());
-    assertEquals(
-        Optional.of(message),
-        Administration.of(store).history().list(scope, 0, 1, false).entries().get(0).message());
+    assertLinesMatch(
+        List.of(message + " \\[apply \\w{8}]"),
+        Administration.of(store)
+            .history()
+            .list(scope, 0, 1, false)
+            .entries()
+            .get(0)
+            .message()
+            .stream()
+            .toList());
     git("checkout", "v1");
     long before = revision();
 
@@ -167,7 +244,7 @@ class CommitOrderTest extends GitOpsFixture {
     folder = work.resolve("v3");
     apply("-m", git("log", "-1", "--format=%h")).exits(0).omits("warning");
     folder = work.resolve("v2");
-    apply("-m", "Resize").exits(0).says("cannot tell whether", "does not start with the commit");
+    apply("-m", "Resize").exits(0).says("cannot tell whether");
   }
 
   @Test

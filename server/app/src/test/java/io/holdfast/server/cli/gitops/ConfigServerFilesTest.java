@@ -8,7 +8,7 @@ import io.holdfast.driver.Drivers;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.cli.admin.ConfigCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
 import io.holdfast.server.cli.content.ImportCommand;
 import java.io.IOException;
 import java.util.List;
@@ -57,7 +57,7 @@ class ConfigServerFilesTest extends GitOpsFixture {
   }
 
   @Test
-  void aSharedChangeNamesTheCopiesThatItLeaves() throws IOException {
+  void aSharedChangeThatWouldLeaveCopiesIsRefused() throws IOException {
     file("application-prod.yml", "size: 2\nport: 2\n");
     file("orders.yml", "size: 1\n");
     file("till.yml", "port: 1\n");
@@ -65,9 +65,12 @@ class ConfigServerFilesTest extends GitOpsFixture {
     file("application-prod.yml", "size: 3\nport: 2\n");
     file("broken.yml", "a: [\n");
     apply("--application=application")
-        .exits(0)
+        .exits(ExitCodes.FAILED)
         .says("size does not reach orders", "cannot tell whether broken")
         .omits("reach till");
+    apply("--application=orders").exits(0);
+    apply("--application=application").exits(0);
+    assertEquals("3", properties("orders", "prod").get("size"));
   }
 
   @Test
@@ -82,21 +85,24 @@ class ConfigServerFilesTest extends GitOpsFixture {
   }
 
   @Test
-  void aSharedSectionThatLosesIsNamedOnce() throws IOException {
+  void aSharedSectionThatWouldLoseIsRefused() throws IOException {
     String prod = "---\nspring.config.activate.on-profile: prod\n";
     file("application.yml", "a: 1\n" + prod + "max-size: 2\nsame: 1\nown: 2\nhosts: [a]\n");
     file("orders.yml", "a: 2\nmaxSize: 1\nsame: 1\nown: 1\nhosts: [a, b]\n" + prod + "own: 3\n");
     apply(SPRING)
-        .exits(0)
+        .exits(ExitCodes.FAILED)
         .says(
             "maxSize of orders.yml wins over a profile section of application.yml",
             "hosts[0] of orders.yml")
         .omits(" a of orders.yml")
         .omits("same of orders.yml")
         .omits("own of orders.yml");
-    plan(SPRING).exits(0).omits("wins over");
+    file("application.yml", "a: 1\n");
+    file("application-prod.yml", "max-size: 2\n");
+    apply(SPRING).exits(0).omits("wins over a profile section");
+    assertEquals("2", properties("orders", "prod").get("max-size"));
     file("application.yml", prod + "a: 3\n");
-    plan(SPRING).exits(0).says(" a of orders.yml");
+    plan(SPRING).exits(ExitCodes.FAILED).says(" a of orders.yml");
   }
 
   @Test
@@ -114,7 +120,7 @@ class ConfigServerFilesTest extends GitOpsFixture {
   }
 
   @Test
-  void aFileThatConfigServerAlsoServesOtherwiseIsNamedOnce() throws IOException {
+  void aFileThatConfigServerAlsoServesOtherwiseIsRefused() throws IOException {
     for (String name :
         List.of(
             "orders",
@@ -125,14 +131,12 @@ class ConfigServerFilesTest extends GitOpsFixture {
             "application-eu")) {
       file(name + ".yml", name + ": 1\n");
     }
-    plan(SPRING, "--known-applications=orders-api").exits(0).omits("is read as");
-    apply(SPRING)
-        .exits(0)
-        .says("add --known-applications orders-api", "orders-default.yml applies only under")
-        .omits("orders-prod.yml is read as")
-        .omits("eu.yml is read as");
-    file("orders.yml", "more: 1\n");
-    plan(SPRING).exits(0).omits("is read as").omits("applies only under");
+    plan(SPRING).exits(ExitCodes.USAGE).says("orders-api.yml can be").omits("orders-eu.yml");
+    apply(SPRING, "--known-applications=orders")
+        .exits(ExitCodes.FAILED)
+        .says("orders-default.yml applies only under");
+    file("orders.yml", "spring.config.activate.on-profile: default\nmore: 1\n");
+    apply(SPRING, "--known-applications=orders", "--exclude=orders-default.yml").exits(0);
   }
 
   @Test
@@ -152,11 +156,11 @@ class ConfigServerFilesTest extends GitOpsFixture {
   }
 
   @Test
-  void importingAProfilesFileIntoTheBaseLayerWarns() throws IOException {
+  void importingAProfilesFileIntoTheBaseLayerNeedsTheOption() throws IOException {
     file("orders-prod.yml", "a: 1\n");
     String file = folder.resolve("orders-prod.yml").toString();
     run(new ImportCommand(), "config/orders", file, "--dry-run", ROOT)
-        .exits(0)
+        .exits(2)
         .says("use --profile prod");
     run(new ImportCommand(), "config/orders", file, "--dry-run", "--profile=", ROOT)
         .exits(0)

@@ -10,6 +10,8 @@ import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnRequest;
+import io.holdfast.driver.admin.Administration;
+import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.cli.PutCommand;
 import io.holdfast.server.cli.content.CopyCommand;
 import io.holdfast.server.cli.content.ExportCommand;
@@ -36,6 +38,8 @@ class DeclaredProfilesTest extends GitOpsFixture {
   /** Each test has its own prefix, but the names of roles and instances have none. */
   @AfterEach
   void forgetApplications() {
+    Rollouts rollouts = Administration.of(store).rollouts();
+    rollouts.approvalRules().forEach(rule -> rollouts.removeApproval(rule.prefix()));
     for (String kind : List.of("user", "role")) {
       admin(kind + " list")
           .out()
@@ -217,6 +221,7 @@ class DeclaredProfilesTest extends GitOpsFixture {
     }
     write("shop/application-prod.yaml", BROKEN).exits(1).says(INVALID);
     write("shop/routes.json", "{\"a\":").exits(1).says("invalid JSON document");
+    write("shop/routes.json", "{\"a\":1,}").exits(1).says("invalid JSON document");
     run(
             new CopyCommand(),
             prefix + "plain",

@@ -10,11 +10,8 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.server.cli.PutCommand;
-import io.holdfast.server.schema.SchemaStore;
-import java.io.ByteArrayInputStream;
+import io.holdfast.server.configuration.check.SchemaStore;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -209,13 +206,7 @@ class FeatureFlagsTest extends GitOpsFixture {
   }
 
   private static Result putLiteral(String key, String input) {
-    InputStream original = System.in;
-    System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
-    try {
-      return run(new PutCommand(), "--literal", key, ROOT).exits(0);
-    } finally {
-      System.setIn(original);
-    }
+    return withInput(input, () -> run(new PutCommand(), "--literal", key, ROOT)).exits(0);
   }
 
   @Test
@@ -251,6 +242,16 @@ class FeatureFlagsTest extends GitOpsFixture {
   }
 
   @Test
+  void largeDefinitionsAreLeftOutOfTheHistoryAndAreNotCalledMasked() {
+    put("many/flagd", flags(10) + " ".repeat(20_000));
+    put("many/flagd", flags(25) + " ".repeat(20_000));
+    admin("config history many --limit=1 -w json").says("\"before\":\"10%\"").omits("flag-7");
+    withNotes(() -> admin("config history many --limit=1"))
+        .says("~ express-checkout: 10% -> 25%")
+        .omits("masked");
+  }
+
+  @Test
   void aFileOfFlagsGoesThroughAnApproval() throws IOException {
     put("guarded/flagd", flags(10));
     requireApproval("guarded/");
@@ -259,7 +260,12 @@ class FeatureFlagsTest extends GitOpsFixture {
     draft.says(
         "config/guarded/flagd\n~ express-checkout: 10% -> 25%\n~ password-reset: 10% -> 25%\n");
     assertTrue(draft.out().length() + draft.err().length() < 1000, draft::toString);
-    admin("draft approve next@guarded " + user("ann", "guarded", "approver", "*")).exits(0);
+    admin(
+            "draft approve "
+                + reviewed("next@guarded")
+                + " "
+                + user("ann", "guarded", "approver", "*"))
+        .exits(0);
     admin("rollout start next@guarded").exits(0);
     assertEquals(List.of("flagd"), List.copyOf(properties("guarded").keySet()));
     assertEquals(Files.readString(file), properties("guarded").get("flagd"));

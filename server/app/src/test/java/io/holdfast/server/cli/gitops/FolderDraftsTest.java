@@ -139,7 +139,9 @@ class FolderDraftsTest extends GitOpsFixture {
     String ann = user("ann", "a", "editor", "*");
     grant("ann", "z", "viewer", "*");
 
-    plan(ann, "--draft=d").exits(0).says("may not withdraw the draft d@z,prod", "Refusals: 1.");
+    plan(ann, "--draft=d", "--fail-on-refusal")
+        .exits(1)
+        .says("may not withdraw the draft d@z,prod", "Refusals: 1.");
     apply(ann, "--draft=d").exits(ExitCodes.REFUSED);
 
     assertEquals(List.of("d z,prod/ DRAFT"), drafts());

@@ -14,18 +14,21 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.ApprovalRule;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.server.audit.RecordedAudit;
+import io.holdfast.server.cli.AdministrationCommands;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.admin.AdministrationCommands;
 import io.holdfast.server.cli.admin.AuthCommand;
 import io.holdfast.server.cli.admin.RoleCommand;
 import io.holdfast.server.cli.admin.UserCommand;
 import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.grpc.LiveMember;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -161,6 +164,12 @@ abstract class GitOpsFixture {
     return Administration.of(store).rollouts().list(prefix + "orders/").get(0).draft();
   }
 
+  /** Returns a draft's name with its current ID, as an approval needs it. */
+  static String reviewed(String name) {
+    Rollout draft = Administration.of(store).rollouts().get(name).orElseThrow();
+    return draft.name() + "@" + draft.draft().id();
+  }
+
   void requireApproval(String layer) {
     Administration.of(store)
         .rollouts()
@@ -222,8 +231,10 @@ abstract class GitOpsFixture {
   static Result run(
       ByteArrayOutputStream out, StringWriter err, Object command, String... arguments) {
     List<String> words = new ArrayList<>(List.of(arguments));
-    words.addAll(
-        List.of("--endpoints=" + endpoint(), "--dial-timeout=60s", "--command-timeout=60s"));
+    words.addAll(List.of("--endpoints=" + endpoint(), "--dial-timeout=60s"));
+    if (words.stream().noneMatch(word -> word.startsWith("--command-timeout="))) {
+      words.add("--command-timeout=60s");
+    }
     PrintStream original = System.out;
     System.setOut(new PrintStream(out, true, UTF_8));
     try {
@@ -276,5 +287,16 @@ abstract class GitOpsFixture {
       all.add(ROOT);
     }
     return run(AdministrationCommands.all().get(all.remove(0)).get(), all.toArray(String[]::new));
+  }
+
+  /** Synchronized, because test classes run in parallel and share standard input. */
+  static synchronized Result withInput(String text, Supplier<Result> command) {
+    InputStream original = System.in;
+    System.setIn(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    try {
+      return command.get();
+    } finally {
+      System.setIn(original);
+    }
   }
 }

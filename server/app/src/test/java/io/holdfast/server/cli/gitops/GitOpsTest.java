@@ -19,11 +19,11 @@ import io.holdfast.driver.admin.TenantQuotas;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.server.cli.DiffCommand;
 import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.cli.admin.ConfigCommand;
 import io.holdfast.server.cli.admin.DraftCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
 import io.holdfast.server.cli.content.ExportCommand;
 import io.holdfast.server.cli.content.ImportCommand;
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -149,7 +149,10 @@ class GitOpsTest extends GitOpsFixture {
     file(".github/application.yml", "[");
     file("docker-compose.yml", "[");
 
-    apply("--exclude=docker-*").exits(0).says("till/notes.yaml").omits(".github");
+    apply("--exclude=docker-*").exits(ExitCodes.USAGE).says("till/notes.yaml").omits(".github");
+    Files.move(folder.resolve("till/notes.yaml"), folder.resolve("till/notes.txt"));
+    Files.createSymbolicLink(folder.resolve("till/loop"), Path.of("."));
+    apply("--exclude=docker-*").exits(0).says("till/notes.txt");
     assertEquals(Map.of("orders/name", "Müller", "till/a", "1"), keys());
 
     Path outside = Files.writeString(work.resolve("outside"), "b=private\n");
@@ -230,10 +233,15 @@ class GitOpsTest extends GitOpsFixture {
       store.put(
           PutRequest.of(Bytes.utf8(prefix + "orders/lock"), Bytes.EMPTY).withLease(lease.id()));
 
-      apply()
-          .exits(0)
-          .says(prefix + "orders,prod/size hides the files' value of size in the profile prod");
-      assertEquals(6, keys().size());
+      String hidden =
+          prefix + "orders,prod/size hides the files' value of size in the profile prod";
+      apply().exits(1).says(hidden, "--prune");
+      assertEquals(5, keys().size());
+      put("orders/size", "1");
+      apply().exits(0).says("warning: " + hidden);
+      file("orders.yml", "size: 1\nlock: mine\n");
+      apply().exits(1).says("orders/lock belongs to a client's lease");
+      file("orders.yml", "size: 1\n");
 
       apply("--prune").exits(0).says("not in the folder: orders-api, other").omits("hides");
       assertEquals(
@@ -293,7 +301,7 @@ class GitOpsTest extends GitOpsFixture {
     apply("--draft=git", "-m", "why").exits(0).says("created the draft git@till", "needs approval");
     run(new DraftCommand(), "approve", "git@" + draft().id(), bob).exits(0);
     apply("--draft=git").exits(0).says("kept the draft git@orders", "approved by bob");
-    assertEquals("why", draft().message());
+    assertTrue(draft().message().startsWith("why [apply "), draft().message());
 
     file("orders.yml", "password: two\n");
     apply("--draft=git").exits(0).says("replaced the draft git@orders");
@@ -412,7 +420,9 @@ class GitOpsTest extends GitOpsFixture {
     put("vets/size", "5");
     store.put(PutRequest.of(Bytes.utf8(prefix + "orders/logo"), Bytes.of(new byte[] {-1, 0})));
 
-    pull().exits(0).says("logo gives no property", "application-prod.yaml contains secrets");
+    pull("--with-secrets")
+        .exits(0)
+        .says("logo gives no property", "application-prod.yaml contains secrets");
     assertSettled("--prune");
     pull().exits(0).omits("wrote");
 
@@ -541,16 +551,8 @@ class GitOpsTest extends GitOpsFixture {
   }
 
   @Test
-  void theFlatLayoutAloneKeepsValuesAsWritten() throws IOException {
-    file("orders.yml", "version: 1.10\n");
-    apply().exits(0).says("Spring Boot reads this differently");
-    assertEquals("1.10", keys().get("orders/version"));
-  }
-
-  @Test
   void ciphersNeedAnOption() throws IOException {
     file("orders.yml", "a: 1\nb: '{cipher}hunter2'\n");
-    plan().exits(0).says("does not decrypt");
     apply("--dialect=spring")
         .exits(ExitCodes.USAGE)
         .says("orders.yml, line 2", "--keep-ciphers")
@@ -575,7 +577,7 @@ class GitOpsTest extends GitOpsFixture {
 
     run(new ImportCommand(), prefix + "shop", folder + "/shop/application.yml", ROOT).exits(0);
     assertEquals("8", keys().get("shop/log/a/b"));
-    plan("--exit-code").exits(0);
+    plan().exits(0).says("Nothing to change");
     run(new ExportCommand(), prefix + "shop", "--style=application", ROOT)
         .says("on-profile: default\nx: 1");
     pull("--force").exits(0).says("application-default.yaml");

@@ -1,13 +1,14 @@
 package io.holdfast.server.cli.gitops;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.server.cli.admin.ConfigCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
 import io.holdfast.server.cli.content.ImportCommand;
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -35,24 +36,28 @@ class LocalNotesTest extends GitOpsFixture {
   void planAndApplyNameThemWhileThereIsSomethingToWrite() throws IOException {
     file("shop/application.properties", "quarkus.resteasy.path=/api\nholdfast.config.report=true");
     file("shop/application-test.properties", "db.url=h2");
-    file("gate/application.yaml", "spring.main.lazy: true\nrules: {'[/login]': a, '[/**]': b}");
     for (Result result : List.of(plan("--write-out=json"), plan("--write-out=markdown"), apply())) {
-      assertNotes(
-          result,
-          OWN_FILE,
-          "own file: holdfast.config.report",
-          "own file: db.url",
-          "rules; use holdfast import --document",
-          ADVICE);
+      assertNotes(result, OWN_FILE, "own file: holdfast.config.report", "own file: db.url", ADVICE);
     }
     apply().exits(0).omits(OWN_FILE).omits(ADVICE);
   }
 
   @Test
+  void applyStoresNoSettingOfTheLibrary() throws IOException {
+    file(
+        "shop/application.properties",
+        "size=1\nholdfast.config.password=tiger\n%prod.holdfast.config.url=holdfast://a:b@c\n");
+    assertNotes(apply(), "left out", "holdfast.config.password");
+    assertEquals(List.of("1"), List.copyOf(keys().values()));
+    assertSettled("--prune");
+  }
+
+  @Test
   void importNamesThem() throws IOException {
-    file("application.properties", "quarkus.resteasy.path=/api");
+    file("application.properties", "quarkus.resteasy.path=/api\nsize=1");
     String file = folder.resolve("application.properties").toString();
-    assertNotes(run(new ImportCommand(), prefix + "shop", file, ROOT), OWN_FILE, ADVICE);
+    assertNotes(
+        run(new ImportCommand(), prefix + "shop", file, ROOT), "left out", OWN_FILE, ADVICE);
   }
 
   @Test

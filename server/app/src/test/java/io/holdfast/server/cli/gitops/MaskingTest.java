@@ -1,15 +1,16 @@
 package io.holdfast.server.cli.gitops;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.server.cli.admin.ConfigCommand;
 import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.admin.EncryptionCommand;
 import io.holdfast.server.cli.admin.SchemaCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
 import io.holdfast.server.cli.content.CopyCommand;
 import io.holdfast.server.cli.content.ImportCommand;
 import io.holdfast.server.cli.content.RollbackCommand;
@@ -85,7 +86,16 @@ class MaskingTest extends GitOpsFixture {
         .exits(0)
         .says("region", "host")
         .omits(SECRET);
-    run(new ConfigCommand(), "show", "orders", "--profile=prod", "-w", "json", root(), editor)
+    run(
+            new ConfigCommand(),
+            "show",
+            "orders",
+            "--profile=prod",
+            "-w",
+            "json",
+            "--reveal",
+            root(),
+            editor)
         .exits(0)
         .says("hunter1", "hunter3");
     importing("orders,prod", "a.properties", "host=hunter5", editor).says("host").omits(SECRET);
@@ -97,12 +107,23 @@ class MaskingTest extends GitOpsFixture {
             new CopyCommand(),
             prefix + "orders,prod",
             prefix + "orders,dev",
+            "--with-secrets",
             "--dry-run",
             root(),
             editor)
         .exits(0)
         .says("orders,dev/host", "the target is not encrypted, so 1 encrypted value")
         .omits(SECRET);
+    run(
+            new CopyCommand(),
+            prefix + "orders,prod",
+            prefix + "orders,dev",
+            "--with-secrets",
+            root(),
+            editor)
+        .exits(1)
+        .says("holdfast encryption add");
+    assertFalse(keys().containsKey("orders,dev/host"));
     run(
             new DraftCommand(),
             "create",

@@ -79,7 +79,7 @@ class OnCallTest extends GitOpsFixture {
     String olga = onCallFor("till");
     admin("draft create big --application=till --profile=prod --set=size=8 -m sale " + olga)
         .exits(0);
-    admin("draft approve big " + olga).exits(5);
+    admin("draft approve " + reviewed("big") + " " + olga).exits(5);
     admin("rollout start big --emergency " + olga).exits(5).says(NO_REASON);
     admin("rollout start big --emergency -m asleep " + olga).exits(0);
     admin("rollout status big").says("approval:  skipped by till-olga: asleep");

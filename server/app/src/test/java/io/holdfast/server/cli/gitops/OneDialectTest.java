@@ -6,7 +6,7 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.rollout.ReportKey;
-import io.holdfast.server.cli.admin.ConfigCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
 import io.holdfast.server.cli.content.ImportCommand;
 import io.holdfast.server.cli.plan.PlanText;
 import java.io.IOException;
@@ -85,6 +85,9 @@ class OneDialectTest extends GitOpsFixture {
         ReportKey.prefixOf("shop") + "one",
         "{\"dialect\":\"spring\",\"prefixes\":[\"" + prefix + "shop/\"]}");
     assertSpring();
+    run(new ConfigCommand(), "show", "shop", "--dialect=smallrye", "--prefix=" + prefix, ROOT)
+        .exits(2)
+        .says("uses the dialect spring");
     // An instance may not read reports.
     show(user("instance", "shop", "instance", "prod")).says("hides 5");
   }

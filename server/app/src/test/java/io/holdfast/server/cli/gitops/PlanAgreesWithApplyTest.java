@@ -15,7 +15,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.seed.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
     }
     if (Seeds.asked().isEmpty()) {
       assertEquals(
-          "[approval, drafted, permission, quota, reserved_key, schema, shared layer, size of a revision,"
+          "[approval, drafted, hidden value, permission, quota, reserved_key, schema, shared layer, size of a revision,"
               + " size of a value, unmanaged, written, written in steps]",
           outcomes.toString());
     }
@@ -111,7 +111,7 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
     addSizes(seed, pick(applications), options);
     if (seed == FIRST_LARGE_SEED) {
       // No chance refusal may keep the only large revision of a short run from being written.
-      return List.of("--in-steps");
+      return List.of("--in-steps", "--prune");
     }
     addLimits(seed, applications);
     // Each grant takes a connection.
@@ -231,14 +231,17 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
             Stream.concat(options.stream(), Stream.of("-w=json", "--reveal", "--fail-on-refusal"))
                 .toArray(String[]::new));
     assertTrue(planned.out().endsWith("}\n"), planned.err());
-    List<JsonObject> entries =
-        objects(JsonParser.parseString(planned.out()).getAsJsonObject(), "applications").toList();
-    List<String> refusals =
-        entries.stream()
-            .flatMap(entry -> objects(entry, "findings"))
-            .filter(finding -> finding.get("refusal").getAsBoolean())
-            .map(PlanAgreesWithApplyTest::outcome)
-            .toList();
+    JsonObject report = JsonParser.parseString(planned.out()).getAsJsonObject();
+    List<JsonObject> entries = objects(report, "applications").toList();
+    List<String> refusals = new ArrayList<>();
+    entries.stream()
+        .flatMap(entry -> objects(entry, "findings"))
+        .filter(finding -> finding.get("refusal").getAsBoolean())
+        .forEach(finding -> refusals.add(outcome(finding)));
+    if (report.get("refusals").getAsInt() > refusals.size()) {
+      assertTrue(planned.err().contains("hides the files' value"), planned.err());
+      refusals.add("hidden value");
+    }
     Map<List<String>, Map<String, String>> promised =
         refusals.isEmpty() ? promisedProperties(entries) : Map.of();
     assertEquals(revision, revision());
@@ -343,7 +346,8 @@ class PlanAgreesWithApplyTest extends GitOpsFixture {
 
   private Map<String, String> draftedKeys() {
     Map<String, String> actions = new TreeMap<>();
-    for (Rollout one : rollouts().list("")) {
+    for (Rollout one :
+        rollouts().list("").stream().filter(any -> any.name().equals("d")).toList()) {
       String reference = "d@" + one.draft().id();
       for (KeyDiff key : rollouts().diff(reference, false)) {
         actions.put(key.key().asUtf8(), action(key.before().isPresent(), key.after().isPresent()));

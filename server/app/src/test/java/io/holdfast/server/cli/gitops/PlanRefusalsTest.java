@@ -98,13 +98,11 @@ class PlanRefusalsTest extends GitOpsFixture {
 
     plan(ann, "--exit-code")
         .exits(ExitCodes.DRIFT)
-        .says(
-            "refused: " + prefix + "z/size",
-            "refused: " + prefix + "a/",
-            "--draft",
-            "Refusals: 2.");
-    plan(ann, "--fail-on-refusal").exits(ExitCodes.FAILED);
-    plan(ann, "--draft=d").exits(0).says("Refusals: 1.");
+        .says("refused: " + prefix + "a/", "--draft", "Refusals: 1.");
+    plan(ann, "--fail-on-refusal")
+        .exits(ExitCodes.FAILED)
+        .says("refused: " + prefix + "z/size", "Refusals: 2.");
+    plan(ann, "--draft=d").exits(0).omits("Refusals");
     plan("--fail-on-refusal", "--draft=d").exits(0);
     plan("--fail-on-refusal", "--emergency").exits(0);
     plan(ann, "--fail-on-refusal", "--emergency", "--application=a")

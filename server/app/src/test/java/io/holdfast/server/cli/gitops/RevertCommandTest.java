@@ -6,11 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollout;
-import io.holdfast.server.cli.admin.ConfigCommand;
+import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
+import io.holdfast.server.configuration.change.Reports;
 import io.holdfast.server.member.TestCluster;
-import io.holdfast.server.rollout.Reports;
 import java.io.ByteArrayOutputStream;
 import java.io.StringWriter;
 import java.util.List;
@@ -62,7 +63,10 @@ class RevertCommandTest extends GitOpsFixture {
     long revision = store.put("other", "").revision();
     List.of("a", "b")
         .forEach(id -> reports.offerExit(id, revision, "'restartRequired':['cranes'],"));
-    start.get().exits(0).says("completed, but 2 instances wait for a restart");
+    start
+        .get()
+        .exits(1)
+        .says("completed, but 2 instances wait", "cranes needs a restart on 2 of 2");
   }
 
   @Test
@@ -89,7 +93,7 @@ class RevertCommandTest extends GitOpsFixture {
   }
 
   @Test
-  void itWarnsOfAnInstanceThatStopsReportingDuringTheWait() throws Exception {
+  void itFailsForAnInstanceThatStopsReportingDuringTheWait() throws Exception {
     Reports reports = publish("mole");
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     StringWriter err = new StringWriter();
@@ -99,7 +103,7 @@ class RevertCommandTest extends GitOpsFixture {
     TestCluster.awaitTrue("the wait", () -> err.toString().contains("waiting for the instances"));
     reports.offerExit("a", store.put("other", "").revision(), "");
     store.delete(reports.keyOf("b"));
-    revert.get().exits(0).says("warning: pod-b stopped reporting").omits("pod-a");
+    revert.get().exits(1).says("pod-b stopped reporting").omits("pod-a");
   }
 
   @Test
@@ -107,7 +111,7 @@ class RevertCommandTest extends GitOpsFixture {
     publish("dock");
     admin("approval require config/dock/").exits(0);
     run(new RolloutCommand(), "revert", "dock", ROOT)
-        .exits(5)
+        .exits(ExitCodes.AWAITS_APPROVAL)
         .says("holdfast draft approve revert-dock@", "holdfast rollout start revert-dock@");
   }
 
@@ -118,16 +122,17 @@ class RevertCommandTest extends GitOpsFixture {
     Administration.of(store).users().add("second", "secret".toCharArray());
     admin("user grant-role second root").exits(0);
     String second = "--user=second:secret";
-    run(new RolloutCommand(), "revert", "slip", ROOT).exits(5);
+    run(new RolloutCommand(), "revert", "slip", ROOT).exits(ExitCodes.AWAITS_APPROVAL);
     run(new DraftCommand(), "reject", "revert-slip", "-m", "Größe 不要 \\u0041", second).exits(0);
     withNotes(() -> run(new RolloutCommand(), "revert", "slip", ROOT))
-        .exits(5)
-        .says("warning: this revert replaces the draft that second rejected: Größe 不要 \\u0041");
+        .exits(ExitCodes.AWAITS_APPROVAL)
+        .says(
+            "warning: this replaces the earlier draft, which was rejected by second: Größe 不要 \\u0041");
 
-    run(new DraftCommand(), "approve", "revert-slip", second).exits(0);
+    run(new DraftCommand(), "approve", reviewed("revert-slip"), second).exits(0);
     withNotes(() -> run(new RolloutCommand(), "revert", "slip", "--restart", ROOT))
-        .exits(5)
-        .says("the approval by second has ended");
+        .exits(ExitCodes.AWAITS_APPROVAL)
+        .says("this replaces the earlier draft, which was approved by second");
   }
 
   @Test
@@ -136,8 +141,8 @@ class RevertCommandTest extends GitOpsFixture {
     admin("approval require config/wharf/").exits(0);
     Administration.of(store).users().add("third", "secret".toCharArray());
     admin("user grant-role third root").exits(0);
-    run(new RolloutCommand(), "revert", "wharf", ROOT).exits(5);
-    run(new DraftCommand(), "approve", "revert-wharf", "--user=third:secret").exits(0);
+    run(new RolloutCommand(), "revert", "wharf", ROOT).exits(ExitCodes.AWAITS_APPROVAL);
+    run(new DraftCommand(), "approve", reviewed("revert-wharf"), "--user=third:secret").exits(0);
 
     admin("user revoke-role third root").exits(0);
     run(new DraftCommand(), "diff", "revert-wharf", ROOT)
@@ -148,7 +153,7 @@ class RevertCommandTest extends GitOpsFixture {
     run(new DraftCommand(), "list", "--application=wharf", "-w", "json", ROOT)
         .says("\"needs_approval\":true");
     withNotes(() -> run(new RolloutCommand(), "revert", "wharf", ROOT))
-        .exits(5)
+        .exits(ExitCodes.AWAITS_APPROVAL)
         .says("warning: the approval by third no longer counts");
     assertEquals(
         Optional.empty(),
@@ -178,7 +183,7 @@ class RevertCommandTest extends GitOpsFixture {
     reports.offerExit("a", store.put("other", "").revision(), "");
     run(new RolloutCommand(), "status", "revert-shed", ROOT)
         .exits(0)
-        .says("Instances that have not reported the stored values yet: 1");
+        .says("Instances that have not reported the stored values yet: pod-b");
     run(new RolloutCommand(), "status", "revert-shed", "-w", "json", ROOT)
         .says("\"unconfirmed\":1");
   }

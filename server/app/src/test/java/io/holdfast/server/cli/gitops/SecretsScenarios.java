@@ -9,6 +9,7 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.server.cli.content.ExportCommand;
 import io.holdfast.server.cli.content.HistoryCommand;
 import io.holdfast.server.cli.content.RollbackCommand;
 import io.holdfast.server.seed.SeedSource;
@@ -149,15 +150,23 @@ public abstract class SecretsScenarios extends GitOpsFixture {
     StringBuilder pages = new StringBuilder();
     StringBuilder editors = new StringBuilder();
     StringBuilder commands = new StringBuilder();
+    StringBuilder json = new StringBuilder();
+    StringBuilder revealed = new StringBuilder();
     for (KeyChange put : puts) {
       String key = put.key().asUtf8();
       pages.append(page("history/" + key));
       editors.append(typed(key, put.value().orElseThrow().bytes().asUtf8(), "root"));
       commands.append(run(new HistoryCommand(), key, ROOT).exits(0).out());
+      json.append(run(new HistoryCommand(), key, "-w=json", ROOT).exits(0).out());
+      revealed.append(run(new HistoryCommand(), key, "-w=json", "--reveal", ROOT).exits(0).out());
     }
     assertShows(SAMPLES, pages.toString());
     assertShows(SAMPLES, editors.toString());
     assertShows(inOrdinaryKeys, commands.toString());
+    assertShows(inOrdinaryKeys, json.toString());
+    assertTrue(SAMPLES.stream().allMatch(one -> revealed.indexOf(one.marker) >= 0));
+    assertShows(
+        inOrdinaryKeys, run(new ExportCommand(), prefix, "--no-secrets", ROOT).exits(0).out());
   }
 
   /** Puts each sample into a key of its own or into a document, of the base or of a profile. */
@@ -332,6 +341,18 @@ public abstract class SecretsScenarios extends GitOpsFixture {
     admin("config history shop --prefix=settings/").exits(0).says("pin is declared secret");
   }
 
+  @Test
+  void aFileOfValuesIsCompleteOrRefused() throws Exception {
+    put("shop/size", "1");
+    put("shop/password", "hunter");
+    String file = "properties?application=shop&format=env&prefix=" + prefix;
+    assertEquals(400, statusOf(file));
+    assertEquals("SIZE='1'\n", get(file + "&noSecrets=true"));
+    assertTrue(get(file + "&reveal=true").contains("hunter"));
+    put("shop/path", ".");
+    assertEquals(400, statusOf(file + "&reveal=true"));
+  }
+
   /** What an editor shows of a value. */
   private static String typed(String key, String value, String user) throws Exception {
     JsonObject entry = JsonObject.of("key", key, "value", value);
@@ -364,6 +385,10 @@ public abstract class SecretsScenarios extends GitOpsFixture {
       text.replace(part.getInteger(0), part.getInteger(1), "(masked)");
     }
     return text.toString();
+  }
+
+  private static int statusOf(String path) throws Exception {
+    return HTTP.send(request(path, "root").build(), BodyHandlers.discarding()).statusCode();
   }
 
   private static String get(String path) throws Exception {

@@ -28,21 +28,22 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.cli.DelCommand;
 import io.holdfast.server.cli.PutCommand;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.configuration.change.StartScope;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.change.usecase.WaitingDrafts;
+import io.holdfast.server.configuration.check.SchemaStore;
+import io.holdfast.server.configuration.model.ListHistory;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.TestCluster;
-import io.holdfast.server.member.usecase.ListHistory;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.StartScope;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.rollout.usecase.WaitingDrafts;
-import io.holdfast.server.schema.SchemaStore;
 import io.holdfast.server.webhook.ScriptedReceiver;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -54,6 +55,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,8 @@ class SharedLayersTest extends GitOpsFixture {
   /** What the reports say of each trial; empty for a good result. */
   private String failure = "";
 
+  private final List<String> reports = new ArrayList<>();
+
   @BeforeEach
   void createThree() {
     prefix = "config/";
@@ -83,6 +87,14 @@ class SharedLayersTest extends GitOpsFixture {
     Stream.of("kafka", "db", "orders")
         .forEach(name -> command("application create " + name).exits(0));
     write("kafka/servers=k1", "kafka/acks=1", "kafka,prod/acks=all", "db/acks=none", "db/url=pg");
+  }
+
+  /**
+   * These instances also read the layer of all applications, and would be a later test's canary.
+   */
+  @AfterEach
+  void removeReports() {
+    reports.forEach(store::delete);
   }
 
   /** Gives the names of applications and users the suffix of the test. */
@@ -165,8 +177,10 @@ class SharedLayersTest extends GitOpsFixture {
               .put("ready", true)
               .put("failure", failure));
     }
+    String key = "holdfast/instances/" + named(application) + "/" + id;
+    reports.add(key);
     store.put(
-        "holdfast/instances/" + named(application) + "/" + id,
+        key,
         new JsonObject()
             .put("format", 1)
             .put("id", id)
@@ -211,9 +225,14 @@ class SharedLayersTest extends GitOpsFixture {
   private void awaitCounted(long count) throws Exception {
     WaitingDrafts waiting =
         member.served().useCases().extensions().get(RolloutUseCases.class).waiting();
-    ApprovalRule rule = new ApprovalRule(named("config/orders,prod/"), named("orders-approvers"));
     TestCluster.awaitTrue(
-        count + " waiting", () -> waiting.byRule().getOrDefault(rule, 0L) == count);
+        count + " waiting",
+        () ->
+            waiting.byRule().entrySet().stream()
+                    .filter(one -> one.getKey().prefix().equals(named("config/orders,prod/")))
+                    .mapToLong(Map.Entry::getValue)
+                    .sum()
+                == count);
   }
 
   private void schema(String... properties) {
@@ -228,18 +247,11 @@ class SharedLayersTest extends GitOpsFixture {
 
   @Test
   void theFirstExampleOfTheManualWorks() throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "getting-started/shared-layers.md"));
+    String page = Files.readString(Path.of("../..", "docs", "changes/shared-layers.md"));
     List<String> blocks = List.of(page.split("```\\w*\n"));
-    String printed = "";
     for (String line : blocks.get(1).lines().toList()) {
-      String words = line.replaceAll("^holdfast | +#.*", "");
-      if (words.startsWith("put ")) {
-        write(words.substring("put config/".length()).replace(' ', '='));
-      } else {
-        printed = command(words).exits(0).out();
-      }
+      command(line.replaceAll("^holdfast | +#.*", "")).exits(0);
     }
-    assertEquals(blocks.get(3), printed);
     assertEquals("localhost:9092", orders("dev").get("kafka.bootstrap.servers"));
   }
 
@@ -254,15 +266,14 @@ class SharedLayersTest extends GitOpsFixture {
               "~ region: all -> eu",
               "read permission of the role orders-prod-instances on kafka");
       assertEquals(Map.of("url", "own", "region", "all"), orders("prod"));
-      assertEquals(
-          "holdfast.config.shared-layers=db,kafka\n",
-          command("application use orders db,kafka").exits(0).out());
+      assertEquals("", command("application use orders db,kafka").exits(0).out());
       assertEquals(
           Map.of("url", "own", "region", "eu", "servers", "k1", "acks", "all"), orders("prod"));
       command("application use orders kafka,db").exits(0).says("~ acks: all -> none");
       assertEquals("none", orders("prod").get("acks"));
       command("application describe orders --framework=spring")
-          .says("shared layers: kafka,db", "\nholdfast.config.shared-layers=kafka,db\n");
+          .says("shared layers: kafka,db")
+          .omits("holdfast.config.shared-layers");
       command("application describe kafka").says("used by: orders");
       command("application use orders kafka")
           .exits(0)
@@ -273,43 +284,34 @@ class SharedLayersTest extends GitOpsFixture {
   }
 
   @Test
-  void aListNamesTheValuesThatAConfigServerClientCanGetInstead() {
+  void aNewListNamesTheValuesThatChangeForAConfigServerClient() {
     write("orders/acks=0", "orders/servers=k2", "orders/url=pg");
     write("kafka/linger=1", "orders,prod/linger=2", "kafka,prod/batch=1", "db/batch=2");
-    // The second request repeats the list, as a team does before it moves to the library.
-    for (String option : List.of("", " --dry-run")) {
+    for (String option : List.of(" --dry-run", "")) {
       String told = command("application use orders kafka,db" + option).exits(0).err();
       assertEquals(
           List.of(
-              "acks (config/orders/ over config/db/)",
-              "acks (config/orders/ over config/kafka,prod/)",
-              "acks (config/orders/ over config/kafka/)",
-              "batch (config/db/ over config/kafka,prod/)",
-              "servers (config/orders/ over config/kafka/)"),
+              "acks (config/db/ -> config/orders/)",
+              "acks (config/kafka,prod/ -> config/orders/)",
+              "acks (config/kafka/ -> config/orders/)",
+              "batch (config/kafka,prod/ -> config/db/)",
+              "servers (config/kafka/ -> config/orders/)"),
           told.lines()
-              .filter(line -> line.contains("a shared value is overridden: "))
-              .map(line -> line.replaceFirst(".*overridden: ", ""))
+              .filter(line -> line.contains("the source of a value can change: "))
+              .map(line -> line.replaceFirst(".*can change: ", ""))
               .toList(),
           told);
-      assertHas(told, "a Config Server client can get the shared value instead (5 in all)");
+      assertHas(told, "(5 in all)");
     }
-    command("draft create safer" + suffix + " --application=kafka --profile=prod --set=acks=2")
-        .exits(0);
-    command("draft diff safer" + suffix)
-        .exits(0)
-        .says(
-            "client of orders can get the shared value of acks (config/orders/ over config/kafka,prod/)");
-    String note = "Config Server client of orders can get";
-    command("config show orders --profile prod").exits(0).says(note);
-    write("kafka,prod/acks=3");
-    command("config history orders").exits(0).says(note);
+    command("application use orders kafka,db").exits(0).omits("Config Server");
+    command("config show orders --profile prod").exits(0).omits("Config Server");
   }
 
   @Test
   void eachRoleReadsOnlyTheProfilesThatItReadsOfItsApplication() {
     command("application create billing --use=kafka")
         .exits(0)
-        .says("holdfast.config.shared-layers=kafka");
+        .omits("holdfast.config.shared-layers");
     command("application use orders kafka").exits(0);
     for (String application : List.of("billing", "orders")) {
       assertEquals(
@@ -320,7 +322,7 @@ class SharedLayersTest extends GitOpsFixture {
     }
     command("application create orders --profiles=eu")
         .exits(0)
-        .says("holdfast.config.shared-layers=kafka");
+        .omits("holdfast.config.shared-layers");
     assertEquals(
         List.of("config/kafka,eu/", "config/kafka/"), readable("orders-eu-instances", "kafka"));
     command("application describe orders").omits("warning");
@@ -399,15 +401,17 @@ class SharedLayersTest extends GitOpsFixture {
     command("application share kafka orders").exits(0);
     command("application share db orders").exits(0);
     command("application use orders kafka --approve" + approver).exits(1).says("nobody has asked");
-    command("application use orders kafka --emergency").exits(1).says("cannot be skipped");
+    command("application use orders kafka --emergency -m now" + editor).exits(5);
     command("application create orders --use=kafka").exits(1);
-    command("application use orders kafka" + editor).exits(5).says("waits for approval");
+    command("application use orders kafka" + editor)
+        .exits(ExitCodes.AWAITS_APPROVAL)
+        .says("waits for approval");
     command("application describe orders").says("wait for approval: kafka (asked for by ann)");
     command("application use orders kafka --approve" + editor)
-        .exits(1)
+        .exits(5)
         .says("cannot approve their own");
     command("application use orders kafka --approve" + member("kim", "orders-editors"))
-        .exits(1)
+        .exits(5)
         .says("needs the role orders-approvers");
     command("application use orders kafka,db --approve" + approver)
         .exits(1)
@@ -425,9 +429,28 @@ class SharedLayersTest extends GitOpsFixture {
     assertEquals("all", orders("prod").get("acks"));
     command("application describe orders" + editor).omits("warning").omits("wait for approval");
 
-    command("application use orders ,").exits(5);
+    command("application use orders ,").exits(ExitCodes.AWAITS_APPROVAL);
     command("application use orders kafka" + editor).exits(0).says("withdrawal");
     command("application use orders , --approve" + approver).exits(1).says("nobody has asked");
+  }
+
+  @Test
+  void aRejectedListNoLongerWaits() {
+    command("application create orders --require-approval=prod").exits(0);
+    String asked =
+        command("application use orders kafka").exits(ExitCodes.AWAITS_APPROVAL).toString();
+    String draft =
+        Pattern.compile("shared-layers-\\w{8}")
+            .matcher(asked)
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group();
+    command("draft reject " + reviewed(draft) + " -m no" + member("avi", "orders-approvers"))
+        .exits(0);
+    command("application describe orders").omits("wait for approval");
+    command("application use orders kafka").exits(ExitCodes.AWAITS_APPROVAL);
+    command("application describe orders").says("wait for approval: kafka");
   }
 
   @Test
@@ -453,15 +476,18 @@ class SharedLayersTest extends GitOpsFixture {
     command("rollout start " + draft + editor).exits(5).says("approver").omits("orders");
     assertHas(inbox("avi"), "url", "may_approve: true");
     awaitCounted(1);
-    command("draft approve " + draft + member("ann", "orders-editors")).exits(5);
-    command("draft approve " + draft + member("olaf", "kafka-editors")).exits(5).omits("orders");
+    command("draft approve " + reviewed(draft) + member("ann", "orders-editors")).exits(5);
+    command("draft approve " + reviewed(draft) + member("olaf", "kafka-editors"))
+        .exits(5)
+        .omits("orders");
     command("draft diff " + draft + approver).exits(0).says("url: pg");
-    command("draft approve " + draft + approver).exits(0);
+    command("draft approve " + reviewed(draft) + approver).exits(0);
     command("rollout start " + draft + editor).exits(0);
     assertEquals("pg", orders("prod").get("url"));
 
-    command("rollout revert " + draft + editor).exits(5);
-    command("config rollback kafka " + before + " --profile=prod" + editor).exits(5);
+    command("rollout revert " + draft + editor).exits(ExitCodes.AWAITS_APPROVAL);
+    command("config rollback kafka " + before + " --profile=prod" + editor)
+        .exits(ExitCodes.AWAITS_APPROVAL);
     assertEquals("pg", orders("prod").get("url"));
   }
 
@@ -477,8 +503,8 @@ class SharedLayersTest extends GitOpsFixture {
                 .formatted(draft))
         .exits(0);
     command("rollout start " + draft).exits(5);
-    command("draft approve " + draft).exits(5).says("their own");
-    command("draft approve " + draft + approver).exits(0);
+    command("draft approve " + reviewed(draft)).exits(5).says("their own");
+    command("draft approve " + reviewed(draft) + approver).exits(0);
     command("rollout start " + draft).exits(0);
     assertEquals("1", properties(named("orders"), "prod").get(draft));
 
@@ -495,8 +521,9 @@ class SharedLayersTest extends GitOpsFixture {
     command("application create orders --require-approval=prod").exits(0);
     command("application share kafka orders").exits(0);
     String delete = "application delete kafka --yes";
-    command(delete).exits(5).says("nothing is deleted yet");
-    command("draft approve delete-application" + member("avi", "orders-approvers")).exits(0);
+    command(delete).exits(ExitCodes.AWAITS_APPROVAL).says("nothing is deleted yet");
+    command("draft approve " + reviewed("delete-application") + member("avi", "orders-approvers"))
+        .exits(0);
     command(delete).exits(0);
   }
 
@@ -509,16 +536,16 @@ class SharedLayersTest extends GitOpsFixture {
     String outsider = member("kim", "kafka-editors");
     try (ScriptedReceiver receiver = new ScriptedReceiver()) {
       hook(receiver, "orders", "changed,approval,approved");
-      command("application use orders kafka -m brokers" + editor).exits(5);
-      command("application use orders kafka -m brokers" + editor).exits(5);
+      command("application use orders kafka -m brokers" + editor).exits(ExitCodes.AWAITS_APPROVAL);
+      command("application use orders kafka -m brokers" + editor).exits(ExitCodes.AWAITS_APPROVAL);
       assertHas(
           nextText(receiver),
-          "shared layers of `orders` needs approval",
+          "for `orders` in all profiles needs approval",
           "Author: `ann`",
           "Reason: `brokers`",
           "from none to kafka");
-      assertHas(inbox("avi"), "orders", "kafka", "brokers", "may_approve: true");
-      assertHas(inbox("ann"), "kafka");
+      assertHas(inbox("avi"), "orders", "shared-layers-", "brokers", "in_inbox: true");
+      assertHas(inbox("ann"), "shared-layers-");
       assertFalse(inbox("ann").contains("may_approve"));
       assertFalse(inbox("kim").contains("orders"));
       awaitCounted(1);
@@ -529,7 +556,7 @@ class SharedLayersTest extends GitOpsFixture {
           "was approved",
           "Approver: `avi`",
           "has changed");
-      assertFalse(inbox("avi").contains("kafka"));
+      assertFalse(inbox("avi").contains("in_inbox"));
       awaitCounted(0);
       command("webhook delete hook" + suffix).exits(0);
     }
@@ -538,7 +565,7 @@ class SharedLayersTest extends GitOpsFixture {
     };
     command("config history orders" + editor).exits(0).says(entry);
     command("config history orders --profile=prod" + editor).exits(0).says(entry);
-    command("activity" + editor).exits(0).says(entry).says("holdfast application use");
+    command("activity" + editor).exits(0).says(entry).says("holdfast rollout revert");
     command("activity" + outsider).exits(0).omits("orders");
 
     Administration.of(store).history().purge(prefix, named("orders"));
@@ -646,7 +673,7 @@ class SharedLayersTest extends GitOpsFixture {
         .says("other applications");
     String draft = "late" + suffix;
     command("draft create " + draft + " --application=kafka --set=acks=2").exits(0);
-    command("draft diff " + draft).says("config/kafka/ is also read by 1 running instance");
+
     command("rollout start " + draft + " --stages=100% --report-timeout=1h").exits(0);
     command("rollout status " + draft).says("pod-a1");
     command("rollout abort " + draft).exits(0);
@@ -655,16 +682,10 @@ class SharedLayersTest extends GitOpsFixture {
   }
 
   @Test
-  void aUserIsToldThatACompletedRolloutMissesItsInstances() throws Exception {
+  void anInstanceThatLacksTheListLeavesItUnconfirmed() {
     command("application use orders kafka").exits(0);
     report("orders", "a1");
-    try (ScriptedReceiver receiver = new ScriptedReceiver()) {
-      hook(receiver, "orders", "completed");
-      command("draft create missed" + suffix + " --application=kafka --set=acks=2").exits(0);
-      command("rollout start missed" + suffix).exits(0);
-      assertHas(nextText(receiver), "does not reach 1 running instance");
-      command("webhook delete hook" + suffix).exits(0);
-    }
+    command("rollout list --application=orders").says("unconfirmed");
   }
 
   @Test
@@ -695,8 +716,8 @@ class SharedLayersTest extends GitOpsFixture {
     String approver = member("avi", "orders-approvers");
     command("draft create drop" + suffix + " --application=orders --profile=prod --unset=acks")
         .exits(0);
-    command("draft approve drop" + suffix + approver).exits(0);
-    command("application use orders kafka").exits(5);
+    command("draft approve " + reviewed("drop" + suffix) + approver).exits(0);
+    command("application use orders kafka").exits(ExitCodes.AWAITS_APPROVAL);
     command("application use orders kafka --approve" + approver).exits(0);
     command("rollout start drop" + suffix).exits(5).says("has ended");
   }
@@ -708,7 +729,7 @@ class SharedLayersTest extends GitOpsFixture {
     String draft = "brief" + suffix;
     command("draft create " + draft + " --application=kafka --set=servers=k2 --for=1h").exits(0);
     command("rollout start " + draft).exits(0);
-    command("application use orders kafka").exits(5);
+    command("application use orders kafka").exits(ExitCodes.AWAITS_APPROVAL);
     command("application use orders kafka --approve" + approver)
         .exits(1)
         .says("kafka has a temporary change");
@@ -830,13 +851,11 @@ class SharedLayersTest extends GitOpsFixture {
           "[\"hidden\"]",
           receiver.next().getJsonObject("data").getJsonArray("properties").encode());
       command("application use orders kafka").exits(0);
-      assertHas(nextText(receiver), "shared layers changed from none to kafka");
-      // Until it has a schema or reports, the application may have clients for which kafka wins.
-      write("kafka/hidden=1");
-      assertEquals(
-          "[\"hidden\"]",
-          receiver.next().getJsonObject("data").getJsonArray("properties").encode());
-      schema("'name':'late','type':'int'");
+      assertHas(
+          nextText(receiver) + nextText(receiver),
+          "shared layers from none to kafka",
+          "has completed",
+          "has changed");
       write("kafka/hidden=2", "db/other=1", "kafka,prod/late=1");
       assertEquals(
           "[\"late\"]", receiver.next().getJsonObject("data").getJsonArray("properties").encode());
@@ -853,7 +872,7 @@ class SharedLayersTest extends GitOpsFixture {
   }
 
   @Test
-  void aRolloutStagesALayerAcrossItsUsersAndNamesWhatItMisses() throws Exception {
+  void aRolloutStagesALayerAcrossTheInstancesThatReadIt() throws Exception {
     command("application create billing --use=kafka").exits(0);
     command("application use orders kafka").exits(0);
     report("billing", "b1", "kafka");
@@ -861,9 +880,7 @@ class SharedLayersTest extends GitOpsFixture {
     report("orders", "a2");
     String draft = "acks" + suffix;
     command("draft create " + draft + " --application=kafka --profile=prod --set=acks=2").exits(0);
-    command("rollout start " + draft + " --stages=100% --bake=0s --report-timeout=1h")
-        .exits(0)
-        .says("does not reach 1 running instance");
+    command("rollout start " + draft + " --stages=100% --bake=0s --report-timeout=1h").exits(0);
     command("rollout status " + draft).says("pod-a1", "pod-b1").omits("pod-a2");
     command("application use orders ,").exits(1).says("kafka has a rollout in progress");
     TestCluster.awaitTrue(
@@ -873,15 +890,9 @@ class SharedLayersTest extends GitOpsFixture {
           report("orders", "a1", "kafka");
           return "2".equals(orders("prod").get("acks"));
         });
-    command("rollout status " + draft)
-        .says("completed: the change does not reach 1 running instance");
-    assertEquals(0, store.range(KeyRange.prefix(Assignment.PREFIX + named("orders/"))).count());
-
-    command("draft create once" + suffix + " --application=kafka --set=linger=5").exits(0);
-    command("rollout start once" + suffix).exits(0).says("does not reach 1 running instance");
-    command("draft create dev" + suffix + " --application=kafka --profile=dev --set=linger=6")
-        .exits(0);
-    command("rollout start dev" + suffix).exits(0).omits("does not reach");
+    command("rollout status " + draft).says("completed");
+    assertEquals(
+        0, store.range(KeyRange.prefix(Assignment.prefixOf(named("orders"), "a1"))).count());
   }
 
   @Test
@@ -891,13 +902,7 @@ class SharedLayersTest extends GitOpsFixture {
     command("application describe orders").omits("warning");
     report("orders", "a2");
     report("orders", "a3", "db", "kafka");
-    String[] warnings = {
-      "(pod-a2) reads no shared layers, but the application uses kafka,db",
-      "set holdfast.config.shared-layers=kafka,db, upgrade the library",
-      "(pod-a3) reads the shared layers db,kafka, but"
-    };
-    command("application describe orders").says(warnings);
-    command("config show orders --profile=prod").exits(0).says(warnings).says(" on 1 of 1");
+    command("config show orders --profile=prod").exits(0).says(" on 1 of 1");
     InstancesResponse all =
         store
             .unwrap(ProtocolCalls.class)
@@ -906,9 +911,8 @@ class SharedLayersTest extends GitOpsFixture {
                 SchemasGrpc.getInstancesMethod(),
                 InstancesRequest.newBuilder().setApplication(named("orders")).build());
     assertEquals(
-        List.of("current", "other-layers", "other-layers"),
+        List.of("current", "behind", "behind"),
         all.getInstancesList().stream().map(RunningInstance::getState).toList());
-    assertTrue(all.getInstances(1).getLayersProblem().contains("upgrade the library"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.server.cli.PutCommand;
+import io.holdfast.server.cli.TxnCommand;
 import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
 import io.holdfast.server.cli.content.ImportCommand;
@@ -52,6 +53,34 @@ class StoredTextCommandsTest extends GitOpsFixture {
     assertEquals("", run(new PutCommand(), prefix + "orders/url", "${base}/a", ROOT).err());
     Administration.of(store).encryption().encrypt(Bytes.utf8(prefix + "vault/"));
     run(new PutCommand(), prefix + "vault/pin", "1$$2", ROOT).exits(0).says("put --literal");
+  }
+
+  @Test
+  void aSecretThatWouldLoseACharacterIsRefused() {
+    String key = prefix + "config/orders/db/password";
+    for (String value : List.of("pa$$word", "pa\\$word")) {
+      run(new PutCommand(), key, value, ROOT).exits(2).says("put --literal").omits(value);
+    }
+    assertTrue(store.get(key).isEmpty());
+  }
+
+  @Test
+  void aTransactionWithSuchASecretIsRefused() {
+    String key = prefix + "config/orders/db/password";
+    withInput("\nput " + key + " pa$$word\n", () -> run(new TxnCommand(), ROOT))
+        .exits(2)
+        .says("put --literal")
+        .omits("pa$$word");
+    assertTrue(store.get(key).isEmpty());
+  }
+
+  @Test
+  void aSectionForOnePlatformIsNotImported() throws IOException {
+    file("orders.yml", "a: 1\n---\nspring.config.activate.on-cloud-platform: kubernetes\na: 2\n");
+    apply("--dialect=spring").exits(2).says("orders.yml", "line 3", "on-profile");
+    String file = folder.resolve("orders.yml").toString();
+    run(new ImportCommand(), prefix + "orders", file, ROOT).exits(2).says("on-profile");
+    assertEquals(Map.of(), keys());
   }
 
   @Test

@@ -2,10 +2,11 @@ package io.holdfast.server.cli.gitops;
 
 import static io.holdfast.server.member.TestCluster.awaitTrue;
 
-import io.holdfast.server.cli.admin.ConfigCommand;
+import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
 import io.holdfast.server.cli.application.ActivityCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,12 +23,16 @@ class TemporaryChangeCommandsTest extends GitOpsFixture {
     create("0s", ann).exits(1).says("between one second and 30 days");
     create("soon", ann).exits(2).says("--for: ");
     create("15h", ann).exits(0).says("needs approval; temporary for 15h");
-    run(new DraftCommand(), "approve", "debug", ROOT).exits(0).says("15h after its publication");
+    run(new DraftCommand(), "approve", reviewed("debug"), ROOT)
+        .exits(0)
+        .says("15h after its publication");
     run(new RolloutCommand(), "start", "debug", ann).exits(0).says("completed; temporary until 2");
     run(new RolloutCommand(), "list", ann).exits(0).says("completed,temporary");
     show().says("temporary until 2", "by rollout debug; hides INFO", "the removal of cache is");
 
-    run(new RolloutCommand(), "cancel-deadline", "debug", ann).exits(0).says("ann asks to make it");
+    run(new RolloutCommand(), "cancel-deadline", "debug", ann)
+        .exits(ExitCodes.AWAITS_APPROVAL)
+        .says("ann asks to make it");
     show().says("temporary until");
     run(new RolloutCommand(), "cancel-deadline", "debug", ROOT)
         .exits(0)
@@ -51,7 +56,7 @@ class TemporaryChangeCommandsTest extends GitOpsFixture {
     awaitTrue("the restore", () -> store.get(prefix + "brief/a").isEmpty());
     run(new ActivityCommand(), ROOT)
         .exits(0)
-        .says("rollout brief, written by root, temporary until 2")
+        .says("rollout brief completed  by root  (restored)", "it has been undone")
         .says("rollout revert-brief, restored automatically at the deadline")
         .omits("revert-brief completed  by");
   }

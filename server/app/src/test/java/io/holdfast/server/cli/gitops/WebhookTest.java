@@ -16,13 +16,13 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.server.cli.AdministrationCommands;
 import io.holdfast.server.cli.DelCommand;
 import io.holdfast.server.cli.PutCommand;
-import io.holdfast.server.cli.admin.AdministrationCommands;
+import io.holdfast.server.configuration.change.Reports;
 import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.ops.MetricFamilies;
 import io.holdfast.server.ops.MetricSource;
-import io.holdfast.server.rollout.Reports;
 import io.holdfast.server.webhook.ScriptedReceiver;
 import io.holdfast.server.webhook.ScriptedReceiver.Request;
 import io.vertx.core.json.JsonObject;
@@ -107,7 +107,7 @@ class WebhookTest extends GitOpsFixture {
             + "Reason: `&lt;!channel&gt;'@\u200ball &amp;more`\n"
             + waiting.getString("link"),
         waiting.getString("text"));
-    admin("draft approve pool").exits(0);
+    admin("draft approve " + reviewed("pool")).exits(0);
     String report =
         "{'id':'a1','instance':'shop-1','prefixes':['config/shop,prod/'],'rollouts':[RUN]}"
             .replace('\'', '"');
@@ -338,7 +338,7 @@ class WebhookTest extends GitOpsFixture {
     requireApproval("desk,prod/");
     set("desk", "approval,approved,completed").exits(0);
     admin("draft create lamp --application=desk --profile=prod --set=a=hunter " + editor).exits(0);
-    admin("draft approve lamp").exits(0);
+    admin("draft approve " + reviewed("lamp")).exits(0);
     admin("rollout start lamp " + editor).exits(0);
     next("approval");
     JsonObject approved = next("approved");
@@ -402,7 +402,7 @@ class WebhookTest extends GitOpsFixture {
         "outage", next("approval-skipped").getJsonObject("approvalSkipped").getString("reason"));
     String text = next("approval-skipped").getString("text");
     assertTrue(
-        text.contains("skipped by `root`: `longer`\nDetail: `its deadline was cancelled`"), text);
+        text.contains("Reason: `Make loud permanent`\nApproval skipped by `root`: `longer`"), text);
   }
 
   @Test

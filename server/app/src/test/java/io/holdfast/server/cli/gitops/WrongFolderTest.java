@@ -67,7 +67,7 @@ class WrongFolderTest extends GitOpsFixture {
     apply("--prune").exits(0);
     apply("--prune", "--application=till").exits(0);
     file("archive/vets/application.yml", "size: 1\n");
-    apply("--prune", "--application=vets").exits(0);
+    apply("--prune", "--application=vets", "--exclude=archive").exits(0);
 
     folder = Files.createDirectory(work.resolve("orders"));
     file("application.yml", "region: us\n");

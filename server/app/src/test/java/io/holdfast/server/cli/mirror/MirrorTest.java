@@ -16,7 +16,7 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Value;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

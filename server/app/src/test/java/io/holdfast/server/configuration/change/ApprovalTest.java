@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -26,8 +26,8 @@ import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.audit.AuditLog;
 import io.holdfast.server.audit.AuditQuery;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.logfile.LogRotation;
-import io.holdfast.server.schema.SchemaStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -22,8 +22,8 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
 import io.holdfast.server.member.TestCluster;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -191,7 +191,7 @@ class ApprovedEffectTest {
     write("shop/limit=7");
     assertRefused("review it again", () -> bob.approve(name + "@" + changed, ""));
     assertNotEquals(changed, status().draft().id());
-    bob.approve(name, "");
+    Reviewing.approve(bob, name);
     assertEquals(Rollout.State.COMPLETED, ann.start(name + "@" + created, Plan.AT_ONCE).state());
   }
 
@@ -245,7 +245,7 @@ class ApprovedEffectTest {
       String plan = bob.plan(name, Options.DEFAULT).toString();
       assertTrue(plan.contains("depends on a key with a lease"), plan);
 
-      bob.approve(name, "");
+      Reviewing.approve(bob, name);
       write("application/a.properties=other=1");
       assertFalse(status().draft().needsApproval());
       write("application/a.properties=limit=999999;host=999999");
@@ -259,7 +259,7 @@ class ApprovedEffectTest {
     propose(OVERRIDE, "shop,prod/limit");
     teams.as("bob").put(root + "shop/limit", "999999");
     assertRefused("ask another approver", () -> bob.approve(name, ""));
-    teams.root().rollouts().approve(name, "");
+    Reviewing.approve(teams.root().rollouts(), name);
   }
 
   @Test
@@ -286,7 +286,7 @@ class ApprovedEffectTest {
     teams.protect(root + "application/");
     teams.protect(root + "shop,prod/");
     create(name, "application/", "application/url=${host}");
-    bob.approve(name, "");
+    Reviewing.approve(bob, name);
     write("plain/host=b shop/host=c");
     assertFalse(status().draft().needsApproval());
 
@@ -299,7 +299,7 @@ class ApprovedEffectTest {
     write(OVERRIDE);
     teams.protect(root + "shop,prod/");
     create(name, "", "shop,prod/limit");
-    bob.approve(name, "");
+    Reviewing.approve(bob, name);
     write("shop/limit=999999");
     assertRefused(ENDED, () -> ann.start(name, Plan.AT_ONCE));
   }
@@ -333,7 +333,7 @@ class ApprovedEffectTest {
   void anApprovalBeforeTheRuleIsForItsEffectToo() {
     write(OVERRIDE);
     create(name, "shop/", "shop,prod/limit");
-    bob.approve(name, "");
+    Reviewing.approve(bob, name);
     teams.protect(root + "shop,prod/");
     write("application/other=1");
     assertFalse(status().draft().needsApproval());

@@ -1,6 +1,6 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,11 +15,12 @@ import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.api.ResourceServices;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.change.usecase.WaitingDrafts;
+import io.holdfast.server.configuration.check.LayerList;
 import io.holdfast.server.member.TestCluster;
 import io.holdfast.server.member.replica.ClientWork;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.rollout.usecase.WaitingDrafts;
-import io.holdfast.server.schema.LayerList;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -81,7 +82,7 @@ class ApproversTest {
     Rollouts bob = approverOf("orders");
     propose("both", "orders", ",prod/pool=20", ",dev/pool=unseen", ",dev/a.yaml=b: unseen");
     assertTrue(bob.reject("both", "", "too many").draft().rejection().isPresent());
-    assertEquals(Optional.of("orders"), bob.approve("both", "").draft().approver());
+    assertEquals(Optional.of("orders"), Reviewing.approve(bob, "both").draft().approver());
     assertFalse(bob.get("both").orElseThrow().draft().needsApproval());
     assertEquals(1, bob.diff("both", true).size());
     String plan = bob.plan("both", Options.DEFAULT.withReveal(true)).toString();
@@ -110,7 +111,7 @@ class ApproversTest {
     propose("unprotected", "counted", ",dev/c=1");
     awaitWaiting(2);
     bob.reject("first", "", "no");
-    bob.approve("second", "");
+    Reviewing.approve(bob, "second");
     awaitWaiting(0);
     teams.root().users().revokeRole("counted", "counted");
     awaitWaiting(1);
@@ -150,7 +151,7 @@ class ApproversTest {
   /** Reads one layer per page. */
   private static List<String> layersOf(String user, Optional<String> application) {
     Caller caller = new Caller.SignedIn(user, 0);
-    LayerList.Source source = teams.extensions().get(LayerList.Source.class);
+    LayerList.Source source = teams.extensions().get(ResourceServices.class).layers();
     List<String> found = new ArrayList<>();
     for (String next = ""; next != null; ) {
       String after = next;
@@ -188,8 +189,8 @@ class ApproversTest {
     Rollouts bob = approverOf("late");
     propose("waiting", "late", ",prod/a=1", ",dev/a=1");
     propose("running", "late", ",prod/b=1", ",dev/b=1");
-    bob.approve("waiting", "");
-    bob.approve("running", "");
+    Reviewing.approve(bob, "waiting");
+    Reviewing.approve(bob, "running");
     teams
         .as("root")
         .put(

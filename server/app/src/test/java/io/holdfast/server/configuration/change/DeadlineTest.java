@@ -1,7 +1,7 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static io.holdfast.server.member.TestCluster.awaitTrue;
-import static io.holdfast.server.rollout.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,10 +20,10 @@ import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.cli.snapshot.SnapshotCommand;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.grpc.LiveMember;
 import io.holdfast.server.ops.MetricFamilies;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.schema.SchemaStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +90,7 @@ class DeadlineTest {
 
   private void publish(KeyChange... changes) {
     if (propose(changes).draft().needsApproval()) {
-      bob.approve(name, "");
+      Reviewing.approve(bob, name);
     }
     ann.start(name, Plan.AT_ONCE);
   }
@@ -129,7 +129,7 @@ class DeadlineTest {
         KeyChange.put(prod + "trace", "on"),
         KeyChange.delete(prod + "cache"));
     assertTrue(bob.plan(name, Options.DEFAULT).notes().toString().contains("temporary: 1h after"));
-    bob.approve(name, "");
+    Reviewing.approve(bob, name);
     AHEAD_MILLIS.addAndGet(2 * HOUR.toMillis());
     Rollout published = ann.start(name, Plan.AT_ONCE);
     assertEquals(published.run().orElseThrow().ended().map(at -> at.plus(HOUR)), deadline().due());
@@ -240,7 +240,7 @@ class DeadlineTest {
     if ((temporary ? ann.createTemporary(draft, HOUR) : ann.create(draft))
         .draft()
         .needsApproval()) {
-      bob.approve(title + name, "");
+      Reviewing.approve(bob, title + name);
     }
     ann.start(title + name, Plan.AT_ONCE);
   }
@@ -256,7 +256,7 @@ class DeadlineTest {
 
     assertRefused(UNSEEN, () -> publishOther("now-", KeyChange.delete(prod + "refund"), false));
     assertRefused(UNSEEN, () -> publishOther("brief-", KeyChange.delete(prod + "refund"), true));
-    bob.approve(late, "");
+    Reviewing.approve(bob, late);
     assertRefused("deadline of " + name + ", refund", () -> ann.start(late, Plan.AT_ONCE));
     afterAnHour("restored");
     assertEquals("100", valueOf(prod + "refund"));
@@ -499,7 +499,7 @@ class DeadlineTest {
     assertRefused("needs the role bob", () -> ann.cancelDeadline(name));
     assertEquals("pending", deadline().state());
     Administration.of(teams.inEmergency()).rollouts().cancelDeadline(name);
-    assertEquals(Optional.of("approval skipped by root"), deadline().detail());
+    assertEquals(Optional.of("by root, approval skipped by root"), deadline().detail());
   }
 
   @Test

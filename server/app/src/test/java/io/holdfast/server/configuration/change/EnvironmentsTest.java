@@ -1,7 +1,7 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
-import static io.holdfast.server.rollout.Teams.draft;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.draft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;

@@ -1,8 +1,8 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.WAITING;
-import static io.holdfast.server.rollout.Teams.assertRefused;
-import static io.holdfast.server.rollout.Teams.draft;
+import static io.holdfast.server.configuration.change.Teams.WAITING;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.draft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -25,8 +25,8 @@ import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.audit.AuditLog;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.logfile.LogRotation;
-import io.holdfast.server.schema.SchemaStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -25,9 +25,9 @@ import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.app.AuthFlags;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.grpc.LiveMember;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.schema.SchemaStore;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.token.TestIssuer;
 import java.nio.file.Path;
@@ -118,7 +118,7 @@ class OidcAuthorsTest {
       assertRefused(OWN, () -> renamed.approve("renamed", ""));
       assertRefused(OWN, () -> renamed.reject("renamed", "", "no"));
     }
-    as("2", "bob@example.com").approve("renamed", "");
+    Reviewing.approve(as("2", "bob@example.com"), "renamed");
     assertEquals(Rollout.State.COMPLETED, ann.start("renamed", Plan.AT_ONCE).state());
   }
 
@@ -126,7 +126,7 @@ class OidcAuthorsTest {
   void theAuthorIsStillKnownAfterAReview() throws Exception {
     draft(as("1", "ann@example.com"), "reviewed");
     Rollouts bob = as("2", "bob@example.com");
-    bob.approve("reviewed", "");
+    Reviewing.approve(bob, "reviewed");
     bob.reject("reviewed", "", "no");
     Rollouts renamed = as("1", "ann.miller@example.org");
     assertRefused(OWN, () -> renamed.approve("reviewed", ""));
@@ -147,7 +147,7 @@ class OidcAuthorsTest {
     draft(as(null, "ann@example.com"), "unnamed");
     Rollouts capital = as(null, "Ann@example.com");
     assertRefused(OWN, () -> capital.approve("unnamed", ""));
-    as(null, "bob@example.com").approve("unnamed", "");
+    Reviewing.approve(as(null, "bob@example.com"), "unnamed");
   }
 
   /** A member below feature level 7 lets the author approve, and writes no subjects. */
@@ -156,7 +156,7 @@ class OidcAuthorsTest {
     Rollouts ann = as("1", "ann@example.com");
     for (String name : List.of("by-bob", "by-ann")) {
       draft(ann, name);
-      as("2", "bob@example.com").approve(name, "");
+      Reviewing.approve(as("2", "bob@example.com"), name);
     }
     storeWithoutSubjects("by-bob", "bob@");
     storeWithoutSubjects("by-ann", "Ann@");
@@ -167,10 +167,10 @@ class OidcAuthorsTest {
   private static void storeWithoutSubjects(String name, String approver) throws Exception {
     Key key = RolloutKeys.record(name);
     String record = teams.as("root").get(key.toString()).orElseThrow().value().asUtf8();
-    // Such a member writes no deadline either.
+    // Such a member writes no deadline and no events either.
     String earlier =
         record
-            .replaceAll(",\"deadline\":\\{[^}]*}}", "")
+            .replaceAll("\"(deadline|events)\":", "\"no-$1\":")
             .replaceAll(",\"(authorSubject|subject)\":\"\\w*\"", "");
     assertNotEquals(record, earlier);
     member
@@ -188,7 +188,7 @@ class OidcAuthorsTest {
   void localUsersWhoseNamesDifferInCaseAreTwoUsers() {
     Rollouts lower = teams.add("kim", "config/shop/");
     draft(lower, "local");
-    teams.add("Kim", "config/shop/").approve("local", "");
+    Reviewing.approve(teams.add("Kim", "config/shop/"), "local");
     assertEquals(Rollout.State.COMPLETED, lower.start("local", Plan.AT_ONCE).state());
   }
 

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import static io.holdfast.driver.rollout.KeyChange.delete;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,9 +36,9 @@ import io.holdfast.driver.admin.TenantUse;
 import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.schema.SchemaStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

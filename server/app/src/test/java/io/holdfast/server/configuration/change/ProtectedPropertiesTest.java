@@ -1,7 +1,7 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
-import static io.holdfast.server.rollout.Teams.draft;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.draft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -251,7 +251,7 @@ class ProtectedPropertiesTest {
     all.users().grantRole(user, role);
     root.requireApproval(new ApprovalRule(layer, Optional.of(role)));
     root.create(draft(user, layer + "a", "1"));
-    approver.approve(user, "");
+    Reviewing.approve(approver, user);
     all.roles().add(user + "-unrelated");
     assertFalse(root.get(user).orElseThrow().draft().needsApproval());
     switch (user) {

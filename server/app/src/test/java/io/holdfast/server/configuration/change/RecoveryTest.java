@@ -1,7 +1,7 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static io.holdfast.server.member.TestCluster.awaitTrue;
-import static io.holdfast.server.rollout.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.driver.Connection;
@@ -13,8 +13,8 @@ import io.holdfast.driver.rollout.Rollout.State;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.audit.RecordedAudit;
 import io.holdfast.server.cli.snapshot.SnapshotCommand;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.grpc.LiveMember;
-import io.holdfast.server.schema.SchemaStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +86,7 @@ class RecoveryTest {
       assertEquals(State.ROLLED_BACK, editor.abort("larger", "").state());
       assertEquals(List.of(), new Reports(root, "shop").assignments());
       editor.create(Teams.draft("undo", KEY, "good"));
-      teams.root().rollouts().approve("undo", "");
+      Reviewing.approve(teams.root().rollouts(), "undo");
       assertRefused(FULL, () -> editor.start("undo", Teams.WAITING));
       editor.start("undo", Plan.AT_ONCE);
       assertEquals("good", root.get(KEY).orElseThrow().value().asUtf8());

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +9,7 @@ import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.ErrorRequest;
 import io.holdfast.formats.rollout.RestartRequest;
 import java.time.Duration;
 import java.util.List;
@@ -36,6 +37,11 @@ public record Reports(Connection store, String application) {
   /** The same, with the revision that it has applied, and further fields that end with a comma. */
   public void offerExit(String id, long revision, String fields) {
     write(id, "'restart':{},'revision':" + revision + "," + fields, "");
+  }
+
+  /** An instance that runs with the stored values, with the field errors in single quotes. */
+  public void announce(String id, String errors) {
+    write(id, "'errors':" + errors + ",", "");
   }
 
   /** Writes the report of an instance that takes no part in rollouts yet; returns its revision. */
@@ -95,7 +101,14 @@ public record Reports(Connection store, String application) {
   public List<Assignment> assignments() {
     KeyRange range = KeyRange.prefix(Assignment.PREFIX + application + "/");
     return store.range(RangeRequest.of(range)).keyValues().stream()
+        .filter(pair -> !pair.key().asUtf8().endsWith(".errors"))
         .map(pair -> Assignment.parse(pair.key().asUtf8(), pair.value().asUtf8()).orElseThrow())
+        .toList();
+  }
+
+  public List<ErrorRequest> errorRequests() {
+    return store.range(KeyRange.prefix(Assignment.PREFIX + application + "/")).keyValues().stream()
+        .flatMap(pair -> ErrorRequest.parse(pair.key().asUtf8(), pair.value().asUtf8()).stream())
         .toList();
   }
 

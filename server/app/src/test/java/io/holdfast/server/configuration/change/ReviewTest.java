@@ -1,6 +1,6 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

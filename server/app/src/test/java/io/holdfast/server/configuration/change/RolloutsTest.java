@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -21,7 +21,7 @@ import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.rollout.Assignment;
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

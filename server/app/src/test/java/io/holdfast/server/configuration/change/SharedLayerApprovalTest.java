@@ -1,6 +1,6 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -25,9 +25,11 @@ import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.configuration.change.usecase.CountedDrafts;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.model.LayerRecord;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.LayerRecord;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.KeyValue;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,6 +128,22 @@ class SharedLayerApprovalTest {
         .rollouts()
         .requireApproval(new ApprovalRule(root + application + ",prod/", Optional.of(user)));
     return approver;
+  }
+
+  @Test
+  void anApprovedDraftIsCountedAgainOnlyAfterAReaderHasChanged() {
+    Rollouts approver = approverOf("shop");
+    draft("kafka/url");
+    Reviewing.approve(approver, name);
+    CountedDrafts counted = new CountedDrafts(teams.extensions().get(RolloutUseCases.class));
+    assertTrue(counted.tick());
+    assertFalse(counted.waitsUnder(root + "shop,prod/"));
+
+    write("mail/url=other");
+    assertFalse(counted.tick());
+    teams.inEmergency().put(root + "shop,prod/url", "own");
+    assertTrue(counted.tick());
+    assertTrue(counted.waitsUnder(root + "shop,prod/"));
   }
 
   private Rollout draft(String key) {
@@ -234,14 +252,6 @@ class SharedLayerApprovalTest {
   }
 
   @Test
-  void aLayerIsProtectedWhileAListWithItAwaitsApproval() {
-    teams.protect(root + "shop,prod/");
-    store("shop", using().proposing(new LayerRecord.Proposal(List.of("mail"), "ann", "", "", 0)));
-    assertRefused(REFUSED, () -> write("mail/host=b"));
-    write("kafka/url=x");
-  }
-
-  @Test
   void aStagedOrTemporaryChangeNeedsTheApprovalToo() {
     teams.protect(root + "shop,prod/");
     draft("kafka/url");
@@ -267,10 +277,10 @@ class SharedLayerApprovalTest {
       assertTrue(refusal.contains("root or an approver of an application"), refusal);
       assertFalse(refusal.contains("shop") || refusal.contains("billing"), refusal);
     }
-    shop.approve(name, "");
+    Reviewing.approve(shop, name);
     teams.root().users().revokeRole(name + "shop", name + "shop");
     assertRefused("no longer counts", () -> ann.start(name, Plan.AT_ONCE));
-    teams.root().rollouts().approve(name, "");
+    Reviewing.approve(teams.root().rollouts(), name);
     assertEquals(Rollout.State.COMPLETED, ann.start(name, Plan.AT_ONCE).state());
   }
 
@@ -280,7 +290,7 @@ class SharedLayerApprovalTest {
     Rollouts kafka = approverOf("kafka");
     draft("kafka,prod/url");
     assertRefused("the approver needs", () -> shop.approve(name, ""));
-    kafka.approve(name, "");
+    Reviewing.approve(kafka, name);
     assertEquals(Rollout.State.COMPLETED, ann.start(name, Plan.AT_ONCE).state());
   }
 
@@ -306,7 +316,7 @@ class SharedLayerApprovalTest {
     write("shop,prod/url=own");
     Rollouts shop = approverOf("shop");
     draft("kafka/url");
-    shop.approve(name, "");
+    Reviewing.approve(shop, name);
     teams.inEmergency().delete(root + "shop,prod/url");
     assertRefused("has ended", () -> ann.start(name, Plan.AT_ONCE));
   }
@@ -325,7 +335,7 @@ class SharedLayerApprovalTest {
     for (int kind = 0; kind < elsewhere.size(); kind++) {
       name += "x";
       draft("kafka,prod/url" + kind);
-      teams.root().rollouts().approve(name, "");
+      Reviewing.approve(teams.root().rollouts(), name);
       publishDuring(elsewhere.get(kind));
     }
   }

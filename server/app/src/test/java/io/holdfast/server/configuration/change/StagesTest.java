@@ -1,6 +1,6 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -19,12 +19,14 @@ import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollout.Names;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.ErrorRequest;
 import io.holdfast.server.cli.admin.RolloutCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -186,6 +188,66 @@ class StagesTest {
   }
 
   @Test
+  void aRiseOfErrorsRollsBackAPausedRolloutAndLeavesNoRequest() {
+    List.of("a", "b").forEach(id -> reports.announce(id, "{}"));
+    reports.announce("c");
+    rollouts.start(name, plan("pod=a@1h"));
+    bake();
+    rollouts.pause(name);
+    Assignment canary = reports.assignments().get(0);
+    String rising = "'rising':['" + canary.run() + "']";
+    reports.answerReady(canary, "'errors':{" + rising + "},", APPLIED);
+    reports.await(name, false, any -> !reports.errorRequests().isEmpty());
+    List<ErrorRequest> requests = reports.errorRequests();
+    assertEquals(List.of("a", "b"), requests.stream().map(ErrorRequest::instance).toList());
+
+    Rollout ended =
+        reports.await(
+            name,
+            false,
+            now -> {
+              for (ErrorRequest request : reports.errorRequests()) {
+                String own = "'errors':{" + rising + "," + counts(request, 8, 20) + "},";
+                reports.answerReady(canary, own, APPLIED);
+                reports.announce("b", "{" + counts(request, 36, 0) + "}");
+              }
+              return !now.state().isActive();
+            });
+    assertEquals("stage 1 (pod=a): pod-a logged 160 errors in 40 s; the others 0", reason(ended));
+    assertEquals(List.of(), reports.errorRequests());
+  }
+
+  @Test
+  void aRolloutWithRestartsComparesAnInstanceWithItsPredecessor() {
+    reports.announce("a", "{}");
+    rollouts.start(name, restart("1@1h"));
+    ErrorRequest first = reports.errorRequests().get(0);
+    reports.announce("a", "{" + counts(first, 36, 1) + "}");
+    reports.await(name, false, any -> reports.errorRequests().isEmpty());
+    store.delete(reports.keyOf("a"));
+
+    assertTrue(join("b"));
+    Assignment canary = reports.assignments().get(0);
+    String rising = "'errors':{'rising':['" + canary.run() + "'],";
+    Rollout ended =
+        reports.await(
+            name,
+            false,
+            now -> {
+              ErrorRequest request = reports.errorRequests().stream().findAny().orElse(first);
+              reports.answerReady(canary, rising + counts(request, 12, 20) + "},", APPLIED);
+              return !now.state().isActive();
+            });
+    assertEquals(
+        "stage 1 (1): pod-b logged 240 errors in 60 s; 36 in the 180 s before", reason(ended));
+  }
+
+  private static String counts(ErrorRequest request, int intervals, int loggedEach) {
+    return "'counts':[{'run':'%s','check':%d,'recent':{'logged':%s}}]"
+        .formatted(request.run(), request.check(), Collections.nCopies(intervals, loggedEach));
+  }
+
+  @Test
   void aCanaryThatOverridesOnePropertyIsReplaced() {
     List.of("a", "b", "c").forEach(reports::announce);
     rollouts.start(name, plan("1@1h"));
@@ -238,7 +300,7 @@ class StagesTest {
     Rollout ended = end(any -> UNREAD);
     assertEquals("completed", reason(ended));
     assertEquals(new Names(1, List.of("szie")), ended.findings().unread());
-    assertTrue(remarksOf("status", name, "--wait").contains("were not applied: szie"));
+    assertTrue(remarksOf("status", name).contains("were not applied: szie"));
     assertTrue(remarksOf("status", name).matches("(?s).*szie +unread +pod-a.*"));
   }
 

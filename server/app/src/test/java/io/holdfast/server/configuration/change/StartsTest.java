@@ -1,6 +1,6 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,10 +18,10 @@ import io.holdfast.driver.shared.internal.StartCalls.Advice;
 import io.holdfast.driver.shared.internal.StartCalls.Attempt;
 import io.holdfast.formats.saved.StartRecord;
 import io.holdfast.formats.saved.StartValues;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.input.ApplicationGrant;
 import io.holdfast.server.ops.MetricFamilies;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.schema.SchemaStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -154,7 +154,6 @@ class StartsTest {
     calls.started(slow);
     assertEquals(List.of("bad", "bad"), List.of(next(), next()));
     assertFalse(text(root).contains("leaked"));
-    assertTrue(calls.canPurge());
   }
 
   @Test
@@ -167,7 +166,7 @@ class StartsTest {
         next();
       }
     }
-    String scope = new StartScope("", "config/", application, List.of("prod")).name();
+    String scope = new StartScope("", "config/", application, List.of("prod"), List.of()).name();
     assertEquals(10, root.range(KeyRange.prefix(StartScope.RECORDS + scope)).keyValues().size());
     assertEquals(5, root.range(KeyRange.prefix(StartScope.VALUES + scope)).keyValues().size());
     put("bad");
@@ -301,7 +300,8 @@ class StartsTest {
   }
 
   private Attempt attempt() {
-    return new Attempt("config/", application, List.of("prod"), version, IDS.incrementAndGet());
+    return new Attempt(
+        "config/", application, List.of("prod"), version, IDS.incrementAndGet(), "", List.of());
   }
 
   private void succeed() {

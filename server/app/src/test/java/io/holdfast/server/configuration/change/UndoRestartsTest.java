@@ -1,6 +1,6 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -91,7 +91,7 @@ class UndoRestartsTest {
 
     bob.approve(other.name(), other.draft().id());
     ann.create(Teams.draft("edit", KEY, "77"));
-    bob.approve("edit", "");
+    Reviewing.approve(bob, "edit");
     ann.start("edit", AT_ONCE);
     assertEquals(Rollout.State.DRAFT, ann.revertWithoutRestarts("more", true).state());
     assertEquals("77", root.get(KEY).orElseThrow().value().asUtf8());
@@ -206,7 +206,7 @@ class UndoRestartsTest {
   }
 
   @Test
-  void anEarlierRolloutIsMarkedOnlyForItsOwnPropertyAndTheInstancesThatRanThen() {
+  void aRolloutIsMarkedOnlyForItsOwnPropertyWhileItsValueIsStored() {
     publish("before-start", KEY);
     reports.offerExit("a");
     publish("live", LAYER + "color");
@@ -215,7 +215,7 @@ class UndoRestartsTest {
     reports.offerExit("a", 1, WAITS);
     List<Rollout> all = ann.list("");
     assertEquals(
-        List.of(0, 0, 1, 1),
+        List.of(0, 0, 1, 0),
         Stream.of("before-start", "live", "more", "latest")
             .map(name -> awaitingInList(all, name))
             .toList());
@@ -224,7 +224,7 @@ class UndoRestartsTest {
   @Test
   void aLaterRestartDoesNotTakeTheMarkFromTheLatestChange() {
     reports.offerExit("a", 1, WAITS);
-    publish("other", LAYER + "color");
+    publish("other", KEY);
     ann.abort(ann.restart(LAYER, Duration.ZERO, true).orElseThrow().name(), "");
     assertEquals(1, awaitingInList(ann.list(LAYER), "other"));
   }

@@ -1,7 +1,7 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import static io.holdfast.server.rollout.Teams.WAITING;
-import static io.holdfast.server.rollout.Teams.assertRefused;
+import static io.holdfast.server.configuration.change.Teams.WAITING;
+import static io.holdfast.server.configuration.change.Teams.assertRefused;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -85,7 +85,7 @@ class WideDraftTest {
             + team.diff("both", true)
             + Administration.of(teams.as("ann")).previews().ofDraft("both", Options.DEFAULT);
     assertFalse(seen.contains("vault"), seen);
-    team.approve("both", "");
+    Reviewing.approve(team, "both");
     assertEquals(Rollout.State.COMPLETED, root.start("both", Plan.AT_ONCE).state());
   }
 

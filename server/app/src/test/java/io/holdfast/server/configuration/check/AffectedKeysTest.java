@@ -1,6 +1,6 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
-import static io.holdfast.server.schema.SchemaStore.shop;
+import static io.holdfast.server.configuration.check.SchemaStore.shop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,12 +12,12 @@ import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.check.usecase.SchemaUseCases;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
-import io.holdfast.server.schema.usecase.SchemaUseCases;
 import io.holdfast.server.seed.SeedSource;
 import io.holdfast.server.service.KeyValueService;
 import java.nio.charset.StandardCharsets;

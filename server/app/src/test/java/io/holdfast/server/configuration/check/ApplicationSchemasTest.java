@@ -1,8 +1,8 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
-import static io.holdfast.server.schema.SchemaStore.deletionOf;
-import static io.holdfast.server.schema.SchemaStore.putOf;
-import static io.holdfast.server.schema.SchemaStore.shop;
+import static io.holdfast.server.configuration.check.SchemaStore.deletionOf;
+import static io.holdfast.server.configuration.check.SchemaStore.putOf;
+import static io.holdfast.server.configuration.check.SchemaStore.shop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -213,6 +213,22 @@ class ApplicationSchemasTest {
     store.txn(deletionOf(yaml), putOf(pool, "{\"size\":1}"), asJson);
     store.put(SHOP + "other", "1");
     assertContains("pool.size is required", store.refusal(pool, "plain"));
+  }
+
+  @Test
+  void jsonThatIsOnlyValidAsYamlIsRefusedUnlessItIsStored() {
+    String json = SHOP + "pool/a.json";
+    store.put(json, "{size: 1,}");
+    store.set(SHOP, shop("", REQUIRED));
+    store.put(SHOP + "other", "1");
+    store.put(json, "{size: 1,}");
+    assertContains("invalid JSON document: line 1", store.refusal(json, "{size: 2,}"));
+    store.put(json, "{\"size\": 2}");
+    store.put(SHOP + "log.json", "an ordinary value");
+    String schema = shop("", REQUIRED).replaceFirst("}$", ",}");
+    assertContains(
+        "invalid JSON",
+        assertThrows(HoldfastException.class, () -> store.set(SHOP, schema)).getMessage());
   }
 
   @Test

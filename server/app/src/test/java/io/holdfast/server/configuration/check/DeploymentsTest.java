@@ -1,8 +1,8 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
-import static io.holdfast.server.schema.SchemaStore.deletionOf;
-import static io.holdfast.server.schema.SchemaStore.putOf;
-import static io.holdfast.server.schema.SchemaStore.shop;
+import static io.holdfast.server.configuration.check.SchemaStore.deletionOf;
+import static io.holdfast.server.configuration.check.SchemaStore.putOf;
+import static io.holdfast.server.configuration.check.SchemaStore.shop;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -22,6 +22,7 @@ import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.driver.admin.Schemas;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.SchemaCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -101,15 +102,19 @@ class DeploymentsTest {
 
   @Test
   void theGuidePrintsWhatItShows() throws IOException {
-    String page = Files.readString(Path.of("../docs/java/deployments.md"));
+    String page = Files.readString(Path.of("../../docs/applications/schemas.md"));
     Path file = Files.writeString(directory.resolve("schema.json"), SECOND);
-    Matcher examples = Pattern.compile("(?m)^\\$ holdfast (.*)\\n((?:[^$`].*\\n)*)").matcher(page);
+    int start = page.indexOf("\n## Deploy a new version\n");
+    String section = page.substring(start, page.indexOf("\n## ", start + 1));
+    Matcher examples =
+        Pattern.compile("(?m)^\\$ holdfast (.*)\\n((?:[^$`].*\\n)*)").matcher(section);
     List<Integer> exitCodes = new ArrayList<>();
     while (examples.find()) {
       List<String> words = new ArrayList<>(List.of(examples.group(1).split(" ", -1)));
       words.replaceAll(word -> word.equals("target/schema.json") ? file.toString() : word);
       words.addAll(List.of("--endpoints=" + store.endpoint(), "--command-timeout=60s"));
-      if (words.remove(0).equals("put")) {
+      String command = words.remove(0);
+      if (command.equals("put")) {
         store.put(words.get(0), words.get(1));
         continue;
       }
@@ -117,13 +122,15 @@ class DeploymentsTest {
       PrintStream original = System.out;
       System.setOut(new PrintStream(printed, true, UTF_8));
       try {
-        exitCodes.add(new CommandLine(new SchemaCommand()).execute(words.toArray(String[]::new)));
+        exitCodes.add(
+            new CommandLine(command.equals("config") ? new ConfigCommand() : new SchemaCommand())
+                .execute(words.toArray(String[]::new)));
       } finally {
         System.setOut(original);
       }
       assertEquals(examples.group(2), printed.toString(UTF_8));
     }
-    assertEquals(List.of(ExitCodes.WOULD_NOT_START, 0, 0), exitCodes);
+    assertEquals(List.of(ExitCodes.WOULD_NOT_START, 0, 0, 0), exitCodes);
 
     store.set(SHOP, SECOND);
     List<String> notes = new ArrayList<>();
@@ -137,7 +144,7 @@ class DeploymentsTest {
       logger.setFilter(null);
     }
     assertEquals(1, notes.size(), notes::toString);
-    assertContains("```text\n" + notes.get(0) + "\n", page);
+    assertContains("```text\n" + notes.get(0) + "\n", section);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -83,6 +83,19 @@ class JsonSchemasTest {
     store.put("routes/b.yaml", "!override {port: 1, on: !env a}");
     store.put("routes/folder/", "");
     store.txn(SchemaStore.deletionOf("routes/a"));
+  }
+
+  @Test
+  void aSchemaIsReadHoweverItWasSavedOrRefusedWithTheCause() {
+    String schema = "enum: [grün]\r\n";
+    store.schemas().set("saved/", Bytes.of(schema.getBytes(StandardCharsets.UTF_16)));
+    store.put("saved/a", "grün");
+    assertContains("JSON Schema of saved/", store.refusal("saved/a", "rot"));
+    Bytes latin1 = Bytes.of(schema.getBytes(StandardCharsets.ISO_8859_1));
+    assertContains(
+        "not valid UTF-8; save it as UTF-8",
+        assertThrows(HoldfastException.class, () -> store.schemas().set("saved/", latin1))
+            .getMessage());
   }
 
   @ParameterizedTest

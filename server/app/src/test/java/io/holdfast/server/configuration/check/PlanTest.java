@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import static io.holdfast.driver.rollout.KeyChange.delete;
 import static io.holdfast.driver.rollout.KeyChange.put;
@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.rollout.KeyChange;
+import io.holdfast.server.cli.content.WriteAdvice;
 import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.Previewer;
-import io.holdfast.server.cli.plan.RestartAdvice;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,12 +137,11 @@ class PlanTest {
   }
 
   @Test
-  void aPropertyThatOnlySomeReadersFollowIsPartlyLive() {
+  void aPropertyThatOnlySomeReadersFollowNeedsARestart() {
     String folder = "'name':'folder','type':'string'";
     store.set(root + "shop/", SchemaStore.shop("", folder, folder + ",'restartRequired':true"));
     String text = text(set("shop/folder", "new"));
-    assertTrue(
-        text.matches("(?s).*note: folder is only partly live.*rollout start .*--restart\n"), text);
+    assertTrue(text.contains("restart required") && !text.contains("note:"), text);
     assertTrue(
         store
             .schemas()
@@ -151,11 +151,6 @@ class PlanTest {
             .declared()
             .orElseThrow()
             .restartRequired());
-
-    store.set(
-        root + "shop/",
-        SchemaStore.shop("", folder, folder + ",'restartRequired':true,'advisory':true"));
-    assertFalse(text(set("shop/folder", "new")).contains("partly"));
   }
 
   @Test
@@ -190,7 +185,10 @@ class PlanTest {
 
   private Optional<String> adviceAfterPut(String key, String value) {
     long revision = store.connection().put(root + key, value).revision();
-    return RestartAdvice.afterPut(store.connection(), root + key, revision);
+    List<String> notes = new ArrayList<>();
+    new WriteAdvice(store.connection(), notes::add)
+        .after(List.of(KeyRange.single(root + key)), revision);
+    return notes.stream().filter(note -> note.contains("restart")).findFirst();
   }
 
   @Test

@@ -1,7 +1,7 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
-import static io.holdfast.server.schema.SchemaStore.putOf;
-import static io.holdfast.server.schema.SchemaStore.shop;
+import static io.holdfast.server.configuration.check.SchemaStore.putOf;
+import static io.holdfast.server.configuration.check.SchemaStore.shop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 

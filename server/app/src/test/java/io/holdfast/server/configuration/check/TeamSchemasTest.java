@@ -1,8 +1,8 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
-import static io.holdfast.server.schema.SchemaStore.deletionOf;
-import static io.holdfast.server.schema.SchemaStore.putOf;
-import static io.holdfast.server.schema.SchemaStore.shop;
+import static io.holdfast.server.configuration.check.SchemaStore.deletionOf;
+import static io.holdfast.server.configuration.check.SchemaStore.putOf;
+import static io.holdfast.server.configuration.check.SchemaStore.shop;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -308,7 +308,7 @@ class TeamSchemasTest {
     set("limits/", "type: integer");
     List<String> lines =
         logged(
-            "io.holdfast.server.schema.usecase.SchemaCheck",
+            "io.holdfast.server.configuration.check.usecase.SchemaCheck",
             () -> {
               Administration.of(root).schemas().delete("limits/");
               deleteEverything();

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

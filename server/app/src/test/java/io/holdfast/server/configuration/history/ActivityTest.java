@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -27,11 +27,11 @@ import io.holdfast.driver.rollout.Draft;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.server.cli.ShellWords;
+import io.holdfast.server.cli.AdministrationCommands;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.admin.AdministrationCommands;
+import io.holdfast.server.cli.text.ShellWords;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.holdfast.server.grpc.LiveMember;
-import io.holdfast.server.schema.SchemaStore;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -199,14 +199,14 @@ class ActivityTest {
     report("yard", "'revision':1000000,'restartRequired':['a'],");
     at(1);
     publish("later", "yard/b", "1");
-    assertInOrder(run("activity"), "rollout later", "rollout slow completed, restart required");
+    assertInOrder(run("activity"), "rollout later", "rollout slow completed", "(restart required)");
   }
 
   @Test
   void aRestartIsListedWithItsReason() {
     publish("manual", "depot/a", "1");
     report("depot", "'revision':1000000,'restart':{},'restartRequired':['a'],");
-    assertInOrder(run("activity"), "rollout manual completed, restart required");
+    assertInOrder(run("activity"), "rollout manual completed", "(restart required)");
     String place = "--prefix=" + prefix;
     assertOmits(
         run("rollout", "restart", "--application=depot", place, "--allow-downtime", "-m", "Stuck"),
@@ -214,7 +214,7 @@ class ActivityTest {
 
     assertInOrder(
         run("activity"),
-        time(0) + "  " + prefix + "depot  restart, restarting instances  by " + user,
+        time(0) + "  " + prefix + "depot  restart  by " + user + "  (restarting)",
         "\"Stuck\"",
         "no undo: a restart changes no value");
   }

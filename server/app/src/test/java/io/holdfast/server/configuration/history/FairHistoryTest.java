@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -13,7 +13,7 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.History;
 import io.holdfast.driver.admin.Tenant;
 import io.holdfast.driver.admin.TenantQuotas;
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,11 +25,11 @@ import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.AuthCommand;
 import io.holdfast.server.cli.admin.CompactionCommand;
-import io.holdfast.server.cli.admin.ConfigCommand;
 import io.holdfast.server.cli.admin.DraftCommand;
 import io.holdfast.server.cli.admin.RolloutCommand;
 import io.holdfast.server.cli.admin.TenantCommand;
 import io.holdfast.server.cli.admin.UserCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
 import io.holdfast.server.cli.snapshot.SnapshotCommand;
 import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.grpc.LiveMember;
@@ -241,20 +241,21 @@ class HistoryCommandsTest {
     String draft = "rollback-" + good + "-from-" + (latest + 1);
 
     config("rollback", "orders", "" + good, "-m", "too many threads")
-        .exits(ExitCodes.REFUSED)
+        .exits(ExitCodes.AWAITS_APPROVAL)
         .says("holdfast draft approve " + draft);
     assertEquals("3", read("prod").get("threads"));
+    String id = "--id=" + admin.rollouts().get(draft).orElseThrow().draft().id();
     String reader = user("onlooker");
     admin
         .roles()
         .grantPermission("onlooker", Permission.read(KeyRange.prefix(prefix + "orders,prod/")));
-    run(new DraftCommand(), "approve", draft, reader)
+    run(new DraftCommand(), "approve", draft, id, reader)
         .exits(ExitCodes.REFUSED)
         .says("permission on " + prefix + "orders,prod/");
     run(new RolloutCommand(), "start", draft, reader)
         .exits(ExitCodes.REFUSED)
         .says("--prefix readwrite " + prefix + "orders,prod/");
-    run(new DraftCommand(), "approve", draft, bob).exits(0);
+    run(new DraftCommand(), "approve", draft, id, bob).exits(0);
     run(new RolloutCommand(), "start", draft, ROOT).exits(0);
     assertEquals("2", read("prod").get("threads"));
     config("history", "orders", "--limit=1")
@@ -293,7 +294,7 @@ class HistoryCommandsTest {
     put("orders,prod/token", "leaked");
     long early = latest;
     put("orders,prod/token", "new");
-    config("purge-history", "orders", "--keep-revisions").exits(0);
+    config("purge-history", "orders", "--keep-revisions").exits(ExitCodes.FAILED);
     config("history", "orders", "--reveal").omits("leaked").says("after revision " + latest);
     config("rollback", "orders", "" + early, "--dry-run").exits(0).says("~ token");
     store.compact(latest);

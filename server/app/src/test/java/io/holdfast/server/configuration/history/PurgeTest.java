@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -37,10 +37,10 @@ import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.audit.RecordedAudit;
-import io.holdfast.server.cli.admin.ConfigCommand;
+import io.holdfast.server.cli.application.ConfigCommand;
+import io.holdfast.server.configuration.change.Reports;
 import io.holdfast.server.grpc.LiveMember;
 import io.holdfast.server.member.config.BackupSchedule;
-import io.holdfast.server.rollout.Reports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -106,7 +106,7 @@ class PurgeTest {
 
     assertEquals("purged the history of config/orders/", output.out().strip());
     assertSays(output, "2 drafts", "compacted", "defrag --erase", "nightly", "saved values");
-    assertFalse(output.err().contains("warning"), output.err());
+    assertFalse(output.err().contains("error"), output.err());
     assertEquals(List.of(), drafts());
     assertEquals("new", store.get(PASSWORD).orElseThrow().value().asUtf8());
   }
@@ -115,7 +115,7 @@ class PurgeTest {
   void warnsOfAWrongNameOrPrefix() {
     store.put("lab/config/orders/password", LEAKED);
 
-    assertSays(purge(), "warning: there are no keys under config/orders/", "--prefix");
+    assertSays(purge(), "error: there are no keys under config/orders/", "--prefix");
     assertTrue(purge("-w", "json").out().contains("\"complete\":false"));
     assertFalse(purge("--prefix=lab/config/").err().contains("warning"));
   }
@@ -192,7 +192,7 @@ class PurgeTest {
         AlertReportRequest.newBuilder().setLayer("config/orders,prod/");
     report.addFiringBuilder().setFingerprint("1").setName("Errors").setSummary(LEAKED);
     assertEquals(1, alerts.report(report.build()).getAlertsCount());
-    assertSays(purge(), "warning: the alerts that are firing for config/orders,prod/");
+    assertSays(purge(), "error: the alerts that are firing for config/orders,prod/");
 
     assertEquals(0, alerts.report(report.clearFiring().addResolved("1").build()).getAlertsCount());
     assertPurges();
@@ -208,14 +208,14 @@ class PurgeTest {
     reports.await("running", false, rollout -> !reports.assignments().isEmpty());
     draft("waiting", "config/orders,prod/token", LEAKED);
 
-    assertSays(purge(), "warning: the rollout running", "warning: the draft waiting");
+    assertSays(purge(), "error: the rollout running", "error: the draft waiting");
     assertFalse(json().path("complete").asBoolean(true));
     assertEquals(List.of("running", "waiting"), drafts());
 
     reports.answer(reports.assignments().get(0), "cannot sign in with " + LEAKED);
     reports.await("running", false, rollout -> rollout.state() == Rollout.State.ROLLED_BACK);
     rollouts.delete("waiting");
-    assertSays(purge(), "warning: the report holdfast/instances/orders/a1");
+    assertSays(purge(), "error: the report holdfast/instances/orders/a1");
 
     reports.announce("a1");
     assertPurges();
@@ -255,7 +255,7 @@ class PurgeTest {
     long first = store.put(PASSWORD, LEAKED).revision();
     store.put(PASSWORD, "new");
 
-    assertSays(purge("--keep-revisions"), "warning:", "holdfast compaction " + (first + 1));
+    assertSays(purge("--keep-revisions"), "error:", "holdfast compaction " + (first + 1));
 
     assertEquals(LEAKED, valueAt(PASSWORD, first));
   }
@@ -375,7 +375,7 @@ class PurgeTest {
     try {
       int exit =
           new CommandLine(new ConfigCommand()).setErr(new PrintWriter(err, true)).execute(words);
-      assertEquals(0, exit, err.toString());
+      assertEquals(err.toString().contains("error: ") ? 1 : 0, exit, err.toString());
       return new Output(out.toString(UTF_8), err.toString());
     } finally {
       System.setOut(original);

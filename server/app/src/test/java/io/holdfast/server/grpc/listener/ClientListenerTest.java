@@ -82,8 +82,9 @@ class ClientListenerTest {
 
   @AfterAll
   static void stop() throws Exception {
-    listener.close();
+    // The HTTP server closes first, because closing a local channel needs its peer's event loop.
     vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+    listener.close();
   }
 
   @Test

@@ -128,9 +128,10 @@ class ClientListenerTlsTest {
 
   @AfterAll
   static void stop() throws Exception {
+    // The HTTP server closes first, because closing a local channel needs its peer's event loop.
+    vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
     open.close();
     guarded.close();
-    vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -150,17 +151,15 @@ public final class RawHttp2 implements AutoCloseable {
 
   /** The next frame; empty when the connection has ended. Settings are acknowledged by the way. */
   public Optional<Frame> next() throws IOException {
-    byte[] head = new byte[9];
+    Frame frame;
     try {
-      if (in.readNBytes(head, 0, 9) < 9) {
-        return Optional.empty();
-      }
-    } catch (SocketException reset) {
+      int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
+      frame = new Frame(in.readByte(), in.readByte(), in.readInt(), new byte[length]);
+      in.readFully(frame.payload());
+    } catch (EOFException | SocketException ended) {
+      // A reset discards what has not been read, so it can also come in the middle of a frame.
       return Optional.empty();
     }
-    int length = (head[0] & 0xFF) << 16 | (head[1] & 0xFF) << 8 | head[2] & 0xFF;
-    Frame frame =
-        new Frame(head[3], head[4], ByteBuffer.wrap(head).getInt(5), in.readNBytes(length));
     if (frame.type() == SETTINGS && (frame.flags() & ACK) == 0) {
       frame(SETTINGS, ACK, 0, new byte[0]);
     }

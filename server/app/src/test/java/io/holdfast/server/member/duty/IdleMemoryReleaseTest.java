@@ -28,18 +28,27 @@ class IdleMemoryReleaseTest {
   }
 
   @Test
-  void aSmallHeapIsNarrowedSoonAfterTheStart() {
+  void aSmallHeapIsNarrowedBeforeClientsComeAndNotUnderTheirLightLoad() {
     heap.old = 10 * MIB;
+    assertEquals(List.of(), seconds(3, 20 * MIB));
+    heap.allocated += 20 * MIB;
+    duty.afterStartup();
+    assertEquals(NARROWING, done);
     assertEquals(List.of(), seconds(1, 20 * MIB));
-    assertEquals(List.of(), seconds(1, 0));
-    assertEquals(NARROWING, seconds(1, 0));
     assertEquals(List.of(), seconds(3600, MIB / 2));
+    assertEquals(WIDENING, seconds(2, 8 * MIB));
   }
 
   @Test
-  void laterASmallHeapWaitsLikeAnyOther() {
+  void aLargeHeapDoesNotDelayTheStart() {
+    duty.afterStartup();
+    assertEquals(List.of(), done);
+  }
+
+  @Test
+  void aSmallHeapWaitsLikeAnyOtherWhileClientsAreServed() {
     heap.old = 10 * MIB;
-    assertEquals(List.of(), seconds(60, 20 * MIB));
+    assertEquals(List.of(), seconds(1, 20 * MIB));
     assertEquals(List.of(), seconds(29, 0));
     assertEquals(NARROWING, seconds(1, 0));
   }

@@ -10,18 +10,18 @@ import io.holdfast.formats.text.Warnings;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.check.SchemaStore;
+import io.holdfast.server.configuration.check.usecase.SchemaUseCases;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.MachineEnvironment;
 import io.holdfast.server.member.config.MemberConfig;
-import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.memory.MemoryPlan;
 import io.holdfast.server.memory.Reservation;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.schema.SchemaStore;
-import io.holdfast.server.schema.usecase.SchemaUseCases;
 import io.holdfast.server.transport.PeerSecurity;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -188,7 +188,8 @@ class ClientWorkTest {
                     Optional.empty(),
                     false,
                     false,
-                    member.extensions().get(DraftService.class))));
+                    false,
+                    member.extensions().get(RolloutUseCases.class).pendingRestores())));
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -88,6 +89,16 @@ class JsonPiecesTest {
         chunked(List.of(new JsonPieces.Utf8Value(utf8), utf8)));
     ByteString tiny = ByteString.copyFromUtf8("\"");
     assertEquals("[\"\\\"\",\"Ig==\"]", chunked(List.of(new JsonPieces.Utf8Value(tiny), tiny)));
+  }
+
+  @Test
+  void aSmallValueIsWrittenLikeALargeOne() {
+    for (String character : CHARACTERS) {
+      ByteString bytes = ByteString.copyFromUtf8(character + "\u001f\u007f/");
+      assertEquals(
+          "[" + join(JsonPieces.ofUtf8(bytes)) + "," + join(JsonPieces.ofBytes(bytes)) + "]",
+          chunked(List.of(new JsonPieces.Utf8Value(bytes), bytes)));
+    }
   }
 
   /** Decodes each chunk by itself, which shows one that ends inside a character. */

@@ -9,7 +9,7 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.admin.Roles;
 import io.holdfast.server.cli.admin.RoleCommand;
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.quarkus.test.junit.QuarkusTest;
 import java.nio.file.Path;
 import java.util.List;

@@ -210,6 +210,11 @@ class ApprovalOverHttpTest {
     assertEquals("completed", oncall.post("rollouts/urgent/start", "").getString("state"));
   }
 
+  private static JsonObject approve(String user, String path) throws Exception {
+    String id = USERS.get(user).get(path).getString("draftId");
+    return USERS.get(user).post(path + "/approve", "{'draftId':'" + id + "'}");
+  }
+
   @Test
   void anAuthorCannotApprove() throws Exception {
     for (String author : List.of("ann", "root")) {
@@ -219,7 +224,8 @@ class ApprovalOverHttpTest {
       user.refused(403, "approval-required", "POST", path + "/start", "");
       user.refused(403, "approval-denied", "POST", path + "/approve", "");
       user.expect(403, "POST", "/v3/holdfast/rollout/approve", "{'name':'by-" + author + "'}");
-      assertEquals("bob", USERS.get("bob").post(path + "/approve", "").getString("approver"));
+      USERS.get("bob").refused(400, "invalid-rollout", "POST", path + "/approve", "");
+      assertEquals("bob", approve("bob", path).getString("approver"));
       assertEquals("completed", user.post(path + "/start", "").getString("state"));
     }
   }
@@ -259,11 +265,11 @@ class ApprovalOverHttpTest {
     assertEquals(
         new JsonArray(
             JsonCaller.json(
-                "[{'prefix':'config/bank/','approverRole':'oncall'},{'prefix':'config/shop/'}]")),
+                "[{'prefix':'config/bank/','approverRole':'oncall','approvers':1},{'prefix':'config/shop/','approvers':1}]")),
         ann.get("approval-rules").getJsonArray("rules"));
     ann.draft("bank", "bank");
     USERS.get("bob").refused(403, "approval-denied", "POST", "rollouts/bank/approve", "");
-    USERS.get("oncall").post("rollouts/bank/approve", "");
+    approve("oncall", "rollouts/bank");
     ann.refused(403, "permission-denied", "DELETE", rule, "");
     assertEquals(1, root.expect(200, "DELETE", rule, "").getJsonArray("rules").size());
     ann.expect(201, "PUT", "keys/config/bank/direct", "1");

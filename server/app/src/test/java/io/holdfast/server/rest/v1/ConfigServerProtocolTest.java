@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.server.cli.AdministrationCommands;
+import io.holdfast.server.cli.gitops.ApplyCommand;
 import io.holdfast.server.grpc.LiveMember;
 import io.quarkus.test.junit.QuarkusTest;
 import io.vertx.core.json.JsonObject;
@@ -12,7 +14,9 @@ import java.io.StringReader;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** The protocol of Spring Cloud Config Server. */
 @QuarkusTest
@@ -132,6 +137,54 @@ class ConfigServerProtocolTest {
       }
       caller.expect(204, "DELETE", "keys/config/" + layer + "/winner", "");
     }
+  }
+
+  @Test
+  void anApplicationWithAListGetsWhatItsLibraryGets() throws Exception {
+    put("orders/acks", "all");
+    put("kafka,prod/acks", "0");
+    put("kafka/servers", "k1");
+    put("db/servers", "none");
+    put("db/url", "pg");
+    assertEquals(0, values("kafka,orders/prod").get("acks"));
+
+    run(AdministrationCommands.all().get("application").get(), "use", "orders", "kafka");
+    for (String names : List.of("orders", "kafka,orders", "orders,kafka")) {
+      assertEquals(Map.of("acks", "all", "servers", "k1"), values(names + "/prod"), names);
+    }
+    assertEquals(Map.of("acks", "all", "servers", "k1", "url", "pg"), values("db,orders/prod"));
+  }
+
+  @Test
+  void anAppliedFileKeepsTheOrderOfItsMapsAndItsQuotes(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("shop.yml");
+    String rules = "rules: {'[/login]': none, '[/admin/**]': admin, '[/**]': user}\n";
+    Files.writeString(file, rules + "pin: \"123456\"\nport: 80\n");
+    Files.writeString(folder.resolve("till.properties"), "open=true\n");
+    Files.writeString(folder.resolve("bar.yml"), "spring.config.import: till.properties\nsize: 1");
+    run(new ApplyCommand(), folder.toString(), "--dialect=spring");
+    assertEquals("123456", values("shop/prod").get("pin"));
+    assertEquals(80, values("shop/prod").get("port"));
+    assertEquals(Map.of("open", "true"), values("till/prod"));
+    assertEquals(Map.of("open", "true", "size", 1), values("bar/prod"));
+    assertEquals(
+        List.of("rules[/login]", "rules[/admin/**]", "rules[/**]", "pin", "port"),
+        List.copyOf(values("shop/prod").keySet()));
+
+    Files.writeString(file, rules + "pin: 123456\nport: '80'\n");
+    run(new ApplyCommand(), folder.toString(), "--dialect=spring");
+    assertEquals(123456, values("shop/prod").get("pin"));
+    assertEquals("80", values("shop/prod").get("port"));
+
+    put("vets/application.yml", "pin: '1'\nport: 1\n");
+    assertEquals(Map.of("pin", "1", "port", 1), values("vets/prod"));
+  }
+
+  private void run(Object command, String... arguments) {
+    List<String> words = new ArrayList<>(List.of(arguments));
+    words.add("--endpoints=127.0.0.1:" + member.address().getPort());
+    words.addAll(List.of("--dial-timeout=60s", "--command-timeout=60s"));
+    assertEquals(0, new CommandLine(command).execute(words.toArray(String[]::new)));
   }
 
   @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The root path, updates of layers and properties, and changing one's own password. */
+/** The root path, updates of layers and properties, one's own password and token, and leases. */
 @QuarkusTest
 @Tag("unit")
 @Tag("quarkus")
@@ -154,6 +154,44 @@ class ConsoleRoutesTest {
   }
 
   @Test
+  void renamesArePairedInOrderAndOnlyAmongReadableKeys() throws Exception {
+    long created = put("old/a", "same");
+    put("old/b", "same");
+    put("hidden/c", "other");
+    put("old/spelling", "replaced");
+    String changes =
+        "{'changes':[{'key':'new/a','value':'same'},{'key':'new/b','value':'same'},"
+            + "{'key':'new/c','value':'other'},{'key':'old/a','deleted':true},"
+            + "{'key':'old/b','deleted':true},{'key':'hidden/c','deleted':true},"
+            + "{'key':'old/spelling','deleted':true}]}";
+    String renames = "renames?revision=" + root.post("apply", changes).getLong("revision");
+    put("new/a", "later");
+    root.post("/v3/auth/role/add", "{'name':'mover'}");
+    // The prefixes old/ and new/, and one without keys.
+    for (String range :
+        List.of(
+            "'b2xkLw==','range_end':'b2xkMA=='", "'bmV3Lw==','range_end':'bmV3MA=='", "'eg=='")) {
+      root.post("/v3/auth/role/grant", "{'name':'mover','perm':{'key':" + range + "}}");
+    }
+    root.post("/v3/auth/user/add", "{'name':'mo','password':'pw'}");
+    root.post("/v3/auth/user/grant", "{'user':'mo','role':'mover'}");
+    JsonCaller mo = anonymous.with("Authorization", tokenOf("mo", "pw"));
+    String readable = "{'renames':[{'from':'old/a','to':'new/a'},{'from':'old/b','to':'new/b'}";
+
+    assertJson(
+        readable + ",{'from':'hidden/c','to':'new/c'}],'otherKeys':['old/spelling']}",
+        root.get(renames));
+    assertJson(readable + "],'otherKeys':[]}", mo.get(renames));
+    assertJson("{'renames':[],'otherKeys':[]}", root.get("renames?revision=" + created));
+    root.expect(400, "GET", "renames?revision=" + Long.MAX_VALUE, "");
+    anonymous.expect(401, "GET", renames, "");
+  }
+
+  private static void assertJson(String expected, JsonObject actual) {
+    assertEquals(new JsonObject(JsonCaller.json(expected)), actual);
+  }
+
+  @Test
   void aWarningAboutADocumentHasItsLine() throws Exception {
     JsonObject parsed = root.post("parse?key=application.properties", "a=1\nb=2 \n");
     assertEquals(2, parsed.getJsonArray("messages").getJsonObject(0).getInteger("line"));
@@ -198,6 +236,52 @@ class ConsoleRoutesTest {
     anonymous.expect(400, "POST", "/v3/auth/authenticate", "{'name':'ann','password':'old'}");
     JsonCaller renewed = anonymous.with("Authorization", tokenOf("ann", "new"));
     assertEquals(false, renewed.get("rights").getBoolean("root"));
+  }
+
+  @Test
+  void signingOutRevokesOnlyTheBearerTokenOfTheRequest() throws Exception {
+    root.post("/v3/auth/user/add", "{'name':'cem','password':'pw'}");
+    JsonCaller first = anonymous.with("Authorization", "Bearer " + tokenOf("cem", "pw"));
+    JsonCaller second = anonymous.with("Authorization", tokenOf("cem", "pw"));
+    JsonCaller basic = anonymous.with("Authorization", "Basic Y2VtOnB3");
+    anonymous.refused(400, "no-token", "POST", "sign-out", "");
+    basic.refused(400, "no-token", "POST", "sign-out", "");
+    for (String invalid : List.of("nonsense", "ahead.99999999")) {
+      anonymous.with("Authorization", invalid).expect(401, "POST", "sign-out", "");
+    }
+
+    first.expect(204, "POST", "sign-out", "");
+
+    first.expect(401, "GET", "rights", "");
+    first.expect(401, "POST", "/v3/maintenance/status", "{}");
+    first.expect(204, "POST", "sign-out", "");
+    assertEquals("cem", second.get("rights").getString("user"));
+    assertEquals("cem", basic.get("rights").getString("user"));
+  }
+
+  @Test
+  void aUserListsOnlyTheLeasesWhoseKeysTheyMayAllRead() throws Exception {
+    root.post("application-grants?role=leased&application=leased&as=viewer", "");
+    root.post("/v3/auth/user/add", "{'name':'dee','password':'pw'}");
+    root.post("/v3/auth/user/grant", "{'user':'dee','role':'leased'}");
+    for (int id = 0xa1; id <= 0xa4; id++) {
+      root.post("/v3/lease/grant", "{'ID':" + id + ",'TTL':600}");
+    }
+    for (String key :
+        List.of(
+            "config/leased/a?lease=a1",
+            "config/leased/b?lease=a2",
+            "foreign/a?lease=a2",
+            "foreign/b?lease=a3")) {
+      root.expect(201, "PUT", "keys/" + key, "1");
+    }
+    JsonCaller dee = anonymous.with("Authorization", tokenOf("dee", "pw"));
+
+    assertEquals(JsonCaller.json("{'ids':['a1'],'count':1}"), dee.get("leases").encode());
+    assertEquals(
+        JsonCaller.json("{'ids':['a1','a2'],'count':4}"), root.get("leases?limit=2").encode());
+    assertEquals(
+        JsonCaller.json("{'ids':['a4'],'count':1}"), root.get("leases?containing=4").encode());
   }
 
   private static String tokenOf(String user, String password) throws Exception {

@@ -178,6 +178,28 @@ class ManyKeysAtOnceTest {
   }
 
   @Test
+  void anExportHasSecretsOnlyOnRequestAndNoTemporaryValue() throws Exception {
+    put("lasting/shop/level", "INFO");
+    String draft =
+        "{'name':'debug','target':'lasting/shop/','durationSeconds':3600,'changes':"
+            + "[{'key':'lasting/shop/level','value':'DEBUG'},{'key':'lasting/shop/trace','value':'on'}]}";
+    http.send("POST", "/api/v1/rollouts", draft.replace('\'', '"'));
+    assertEquals(200, http.send("POST", "/api/v1/rollouts/debug/start", "{}").statusCode());
+    String export = "/api/v1/export?prefix=lasting/shop/&format=properties";
+    assertEquals("level=INFO\n", Probe.text(http.get(export)));
+
+    long revision = put("lasting/shop/password", "hunter2");
+    HttpResponse<byte[]> refused = http.get(export);
+    assertEquals(400, refused.statusCode());
+    assertTrue(Probe.text(refused).contains("lasting/shop/password"));
+    assertFalse(Probe.text(refused).contains("hunter2"));
+    assertEquals("level=INFO\npassword=hunter2\n", Probe.text(http.get(export + "&reveal=true")));
+    assertEquals(
+        "level=DEBUG\npassword=hunter2\ntrace=on\n",
+        Probe.text(http.get(export + "&reveal=true&revision=" + revision)));
+  }
+
+  @Test
   void theSchemaOrAParameterGivesTheDialect() throws Exception {
     put(
         "holdfast/schemas/boot/shop/@application/1",

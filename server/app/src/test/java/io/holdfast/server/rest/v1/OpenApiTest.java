@@ -75,6 +75,7 @@ class OpenApiTest {
               "rollouts",
               "rollouts/{name}",
               "rollouts/{name}/changes",
+              "leases",
               "rights",
               "members")) {
         JsonObject schema =
@@ -129,6 +130,24 @@ class OpenApiTest {
         assertTrue(answer.contains(name), answer);
       }
     }
+  }
+
+  @Test
+  void aRequestBodyIsDescribedByItsRecord() throws Exception {
+    JsonObject paths;
+    try (LiveMember member = LiveMember.start(directory)) {
+      paths = new Probe(member).json("/api/v1/openapi.json").getJsonObject("paths");
+    }
+    assertBody(paths.getJsonObject("/api/v1/rollouts"), "NewDraft", true);
+    assertBody(paths.getJsonObject("/api/v1/rollouts/{name}/approve"), "ReviewedDraft", false);
+  }
+
+  private static void assertBody(JsonObject path, String schema, boolean required) {
+    JsonObject body = path.getJsonObject("post").getJsonObject("requestBody");
+    assertEquals(required, body.getBoolean("required", false), body::encode);
+    assertEquals(
+        "{\"application/json\":{\"schema\":{\"$ref\":\"#/components/schemas/" + schema + "\"}}}",
+        body.getJsonObject("content").encode());
   }
 
   @Test

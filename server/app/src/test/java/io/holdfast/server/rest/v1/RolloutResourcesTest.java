@@ -102,10 +102,11 @@ class RolloutResourcesTest {
     api.draft("staged", "till");
     String plan = "{'stages':'zone=a@10m,100%','bakeSeconds':0.5,'reportTimeoutSeconds':600}";
     assertEquals(
-        new JsonArray(
-            JsonCaller.json(
-                "[{'selector':'zone=a','bakeSeconds':600.0},{'selector':'100%','bakeSeconds':0.5}]")),
-        api.post("rollouts/staged/start", plan).getJsonArray("stages"));
+        List.of("zone=a 600.0", "100% 0.5"),
+        api.post("rollouts/staged/start", plan).getJsonArray("stages").stream()
+            .map(JsonObject.class::cast)
+            .map(stage -> stage.getString("selector") + " " + stage.getDouble("bakeSeconds"))
+            .toList());
     JsonObject running;
     do {
       running = api.get("rollouts/staged");

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.server.schema.SchemaStore;
+import io.holdfast.server.configuration.check.SchemaStore;
 import io.quarkus.test.junit.QuarkusTest;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;

@@ -5,6 +5,19 @@ import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.machine.Stage;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.ChangeSet;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.configuration.change.usecase.Status;
+import io.holdfast.server.configuration.model.LayerRecord;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StatusCode;
@@ -12,22 +25,11 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.Member;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.LayerRecord;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.RangeResult;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.Value;
-import io.holdfast.server.rollout.machine.Stage;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.ChangeSet;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.simulation.Cluster;
@@ -74,7 +76,7 @@ final class ApprovalSimulation implements Cluster.Extension {
     UNPROTECTED_LAYER_REFUSED
   }
 
-  private record EmptyStore(long revision) implements StoreView {
+  record EmptyStore(long revision) implements StoreView {
     @Override
     public void forEach(KeyRange range, boolean withValues, Consumer<KeyValue> visitor) {}
   }
@@ -156,7 +158,8 @@ final class ApprovalSimulation implements Cluster.Extension {
       rulesRevision =
           rules
               .insist(
-                  member -> rollouts(member).changeRule(rules.as("root"), prefix, Optional.of("")))
+                  member ->
+                      rollouts(member).setRule(rules.as("root"), new ApprovalRule(prefix, "")))
               .header()
               .revision();
     }
@@ -265,7 +268,7 @@ final class ApprovalSimulation implements Cluster.Extension {
             // A draft leaves out the changes that the keys already have.
             send(
                 member -> rollouts(member).diff(as(Rules.USER), name, 0),
-                diff -> created(name, diff.body(), created.body().needsApproval())));
+                diff -> created(name, diff.body(), created.body().review().needsApproval())));
   }
 
   private void created(Name name, RolloutUseCases.Diff diff, boolean needsApproval) {
@@ -329,8 +332,11 @@ final class ApprovalSimulation implements Cluster.Extension {
   private void report(Response<RangeResult> assignments) {
     List<String> trials = new ArrayList<>();
     for (KeyValue pair : assignments.body().keyValues()) {
-      Assignment one = Assignment.parse(text(pair.key()), text(pair.value())).orElseThrow();
-      trials.add("{'run':'%s','check':%s,'ready':true}".formatted(one.run(), one.check()));
+      Assignment.parse(text(pair.key()), text(pair.value()))
+          .ifPresent(
+              one ->
+                  trials.add(
+                      "{'run':'%s','check':%s,'ready':true}".formatted(one.run(), one.check())));
     }
     String layers = LayerModel.LAYERS.stream().collect(Collectors.joining("','", "['", "']"));
     String report =
@@ -356,7 +362,7 @@ final class ApprovalSimulation implements Cluster.Extension {
       events.add(Event.PROTECTED_DRAFT_WRITTEN);
     }
     if (rules.insist(member -> rollouts(member).list(as("root"), "", false)).body().stream()
-        .map(RolloutUseCases.Status::rollout)
+        .map(Status::rollout)
         .map(Rollout::reason)
         .anyMatch(reason -> reason.contains("altered its approved effect"))) {
       events.add(Event.ROLLED_BACK_BY_WRITE);

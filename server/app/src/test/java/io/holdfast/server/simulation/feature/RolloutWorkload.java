@@ -3,6 +3,18 @@ package io.holdfast.server.simulation.feature;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.machine.Stage;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.ChangeSet;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.configuration.change.usecase.Status;
+import io.holdfast.server.configuration.check.usecase.SchemaUseCases;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.Member;
@@ -11,17 +23,6 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.RangeQuery;
 import io.holdfast.server.mvcc.RangeResult;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.Value;
-import io.holdfast.server.rollout.machine.Stage;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.ChangeSet;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
-import io.holdfast.server.schema.usecase.SchemaUseCases;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.simulation.Cluster;
@@ -110,7 +111,7 @@ final class RolloutWorkload {
                 .extensions()
                 .get(SchemaUseCases.class)
                 .set(root, TARGET, Optional.of(bytes("type: integer")), Optional.empty()));
-    rules.insist(member -> rollouts(member).changeRule(root, TARGET, Optional.of("")));
+    rules.insist(member -> rollouts(member).setRule(root, new ApprovalRule(TARGET, "")));
   }
 
   void start() {
@@ -145,7 +146,9 @@ final class RolloutWorkload {
     Attempt attempt =
         new Attempt(attempts.size(), Plan.values()[random.nextInt(Plan.values().length)]);
     attempts.add(attempt);
-    send(member -> create(member, attempt.name.name()), created -> approve(attempt));
+    send(
+        member -> create(member, attempt.name.name()),
+        created -> approve(attempt, created.draftId()));
   }
 
   private CompletionStage<Response<Status>> create(Member member, String name) {
@@ -159,7 +162,7 @@ final class RolloutWorkload {
             as(Rules.USER), new NewDraft(name, TARGET, "", false), new ChangeSet(0, 0, changes));
   }
 
-  private void approve(Attempt attempt) {
+  private void approve(Attempt attempt, String id) {
     List<Stage> stages = attempt.plan == Plan.AT_ONCE ? List.of() : Stage.parse("1,100%", 200);
     Function<Member, CompletionStage<Response<Status>>> start =
         member -> rollouts(member).start(as(Rules.USER), attempt.name, stages, 10_000);
@@ -168,7 +171,7 @@ final class RolloutWorkload {
           start, APPROVAL, EtcdError.APPROVAL_REQUIRED, Coverage.Event.UNAPPROVED_START_REFUSED);
     } else {
       send(
-          member -> rollouts(member).approve(as("root"), attempt.name),
+          member -> rollouts(member).approve(as("root"), new Name(attempt.name.name(), id)),
           approved -> send(start, running -> started(attempt)));
     }
   }

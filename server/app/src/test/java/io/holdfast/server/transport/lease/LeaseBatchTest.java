@@ -25,8 +25,6 @@ class LeaseBatchTest {
   /** The number of leases in each call. */
   private final List<Integer> calls = new ArrayList<>();
 
-  private boolean earlierRelease;
-
   private static CompletionStage<PeerLeaseResponse> lease(long id) {
     return id == REFUSED
         ? CompletableFuture.failedStage(EtcdError.ANSWER_TOO_LARGE.asException())
@@ -39,9 +37,7 @@ class LeaseBatchTest {
 
   private CompletionStage<PeerLeaseResponse> leader(PeerLeaseRequest request) {
     calls.add(1 + request.getMoreLeaseIdsCount());
-    return earlierRelease
-        ? lease(request.getLeaseId())
-        : LeaseBatch.answer(request, LeaseBatchTest::lease);
+    return LeaseBatch.answer(request, LeaseBatchTest::lease);
   }
 
   /** For each lease the seconds that it was told, or the error. */
@@ -68,13 +64,6 @@ class LeaseBatchTest {
     assertEquals(
         LongStream.range(0, 300).boxed().toList(), askTogether(LongStream.range(0, 300).toArray()));
     assertEquals(List.of(256, 44), calls);
-  }
-
-  @Test
-  void aLeaderOfAnEarlierReleaseIsAskedForEach() {
-    earlierRelease = true;
-    assertEquals(List.of(1L, 2L, 2L), askTogether(1, 2, 2));
-    assertEquals(List.of(3, 1, 1), calls);
   }
 
   @Test

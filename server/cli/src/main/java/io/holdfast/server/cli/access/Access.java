@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
 
@@ -141,18 +141,18 @@ public record Access(
   /**
    * Does something over a connection of the driver's.
    *
-   * @return what the work returns: the exit code
+   * @return what the work returns
    * @throws CommandFailure saying what the store refused or what stood in the way
    */
-  public int use(Action action, ToIntFunction<Connection> work) {
+  public <T> T use(Action action, Function<Connection, T> work) {
     return use(action, new OverrideOption(), work);
   }
 
   /** The same for writes, which may override schemas. */
-  public int use(Action action, OverrideOption override, ToIntFunction<Connection> work) {
+  public <T> T use(Action action, OverrideOption override, Function<Connection, T> work) {
     Logger notes = StoreNotes.printing();
     try (Connection store = connect(override)) {
-      return work.applyAsInt(store);
+      return work.apply(store);
     } catch (HoldfastException failure) {
       throw new Explanation(this, action).of(failure);
     } finally {

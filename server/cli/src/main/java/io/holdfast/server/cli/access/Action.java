@@ -23,4 +23,11 @@ public record Action(String verb, String object, String permission, boolean ofAn
   public static Action ofRoot(String verb, String object) {
     return new Action(verb, object, "");
   }
+
+  /** What needs a permission, such as "read", on all keys with a prefix. */
+  public static Action onPrefix(String verb, String right, String prefix) {
+    return prefix.isEmpty()
+        ? new Action(verb, "every key", "--prefix " + right + " ''")
+        : new Action(verb, "keys with prefix " + prefix, "--prefix " + right + " " + prefix);
+  }
 }

@@ -2,6 +2,7 @@ package io.holdfast.server.cli.access;
 
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -13,12 +14,14 @@ import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.MemberNames;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import java.net.UnixDomainSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -28,6 +31,8 @@ import java.util.function.UnaryOperator;
 public final class Channels {
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
   private final Access access;
   // Null in plain text.
@@ -55,6 +60,28 @@ public final class Channels {
     }
     builder.eventLoopGroup(eventLoops);
     return tls == null ? builder.usePlaintext() : builder.sslContext(tls);
+  }
+
+  /** Makes calls on a channel of their own, which is closed afterwards. */
+  <T> T call(Endpoint endpoint, Function<Channel, T> calls) {
+    EventLoopGroup eventLoops = new NioEventLoopGroup(1);
+    ManagedChannel channel =
+        builder(endpoint, eventLoops).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
+    try {
+      return calls.apply(channel);
+    } finally {
+      channel.shutdownNow();
+      eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+  }
+
+  /** Makes such calls as the user, and explains their failure. */
+  public <T> T use(Endpoint endpoint, Action action, Function<Channel, T> calls) {
+    try {
+      return call(endpoint, channel -> calls.apply(signIn(channel).apply(channel)));
+    } catch (StatusRuntimeException failure) {
+      throw access.explain(action, failure);
+    }
   }
 
   /**

@@ -1,6 +1,10 @@
 package io.holdfast.server.cli.access;
 
-/** What ended a command, in words for the person who gave it. */
+import io.holdfast.server.cli.text.TerminalText;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** What ended a command, in words for the person who gave it, and escaped for a terminal. */
 public final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +18,7 @@ public final class CommandFailure extends RuntimeException {
    * @param remedy how to mend it, a sentence; empty when nothing helps
    */
   public CommandFailure(int exitCode, String message, String remedy) {
-    this(exitCode, message, "", remedy);
+    this(exitCode, TerminalText.line(message), "", TerminalText.line(remedy));
   }
 
   private CommandFailure(int exitCode, String message, String outcome, String remedy) {
@@ -22,6 +26,10 @@ public final class CommandFailure extends RuntimeException {
     this.outcome = outcome;
     this.exitCode = exitCode;
     this.remedy = remedy;
+  }
+
+  public static CommandFailure failed(String message, String remedy) {
+    return new CommandFailure(ExitCodes.FAILED, message, remedy);
   }
 
   public static CommandFailure usage(String message, String remedy) {
@@ -34,7 +42,16 @@ public final class CommandFailure extends RuntimeException {
 
   /** The same failure with another sentence on what was changed before it. */
   public CommandFailure withOutcome(String sentence) {
-    return new CommandFailure(exitCode, getMessage(), sentence, remedy);
+    return new CommandFailure(exitCode, getMessage(), TerminalText.line(sentence), remedy);
+  }
+
+  /** The same failure, with each item on an indented line below its message. */
+  public CommandFailure listing(List<String> items) {
+    String lines =
+        items.stream()
+            .map(item -> "\n    " + TerminalText.line(item))
+            .collect(Collectors.joining());
+    return new CommandFailure(exitCode, getMessage() + lines, outcome, remedy);
   }
 
   /** The same failure, which says that nothing was changed. */

@@ -1,13 +1,12 @@
 package io.holdfast.server.cli.access;
 
-import io.grpc.ManagedChannel;
+import com.google.common.base.Throwables;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.StatusRequest;
 import io.holdfast.api.etcdserverpb.StatusResponse;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
@@ -24,7 +23,6 @@ import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -63,8 +61,10 @@ final class EndpointCheck {
 
   /** Empty when the member answers, and is one that could have served the request. */
   Optional<Obstacle> look(Endpoint endpoint) {
-    EventLoopGroup eventLoops = new NioEventLoopGroup(1);
-    ManagedChannel channel = channels.builder(endpoint, eventLoops).build();
+    return channels.call(endpoint, channel -> look(endpoint, channel));
+  }
+
+  private Optional<Obstacle> look(Endpoint endpoint, Channel channel) {
     try {
       StatusResponse status =
           MaintenanceGrpc.newBlockingStub(channel)
@@ -76,14 +76,12 @@ final class EndpointCheck {
       return status.getLeader() == 0 ? Optional.of(Obstacle.NO_LEADER) : Optional.empty();
     } catch (StatusRuntimeException failed) {
       return obstacle(endpoint, failed.getStatus());
-    } finally {
-      channel.shutdownNow();
-      eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
   }
 
   private Optional<Obstacle> obstacle(Endpoint endpoint, Status status) {
-    List<Throwable> causes = causes(status);
+    List<Throwable> causes =
+        status.getCause() == null ? List.of() : Throwables.getCausalChain(status.getCause());
     if (endpoint.isUnixSocket() && !Files.exists(Path.of(endpoint.host()))) {
       return Optional.of(Obstacle.NO_SOCKET);
     }
@@ -116,14 +114,6 @@ final class EndpointCheck {
       // An answer of the store, be it a refusal.
       default -> Optional.empty();
     };
-  }
-
-  private static List<Throwable> causes(Status status) {
-    List<Throwable> causes = new ArrayList<>();
-    for (Throwable one = status.getCause(); one != null; one = one.getCause()) {
-      causes.add(one);
-    }
-    return causes;
   }
 
   private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {

@@ -1,8 +1,6 @@
 package io.holdfast.server.cli.access;
 
-/**
- * How client commands end, for scripts to tell apart. Documented in docs/reference/command-line.md.
- */
+/** How client commands end, for scripts to tell apart. Documented in docs/changes/edit.md. */
 public final class ExitCodes {
   public static final int FAILED = 1;
   public static final int USAGE = 2;
@@ -24,6 +22,9 @@ public final class ExitCodes {
 
   /** The version whose schema was checked would not start with the stored values. */
   public static final int WOULD_NOT_START = 9;
+
+  /** The request is stored, and takes effect only once another user has approved it. */
+  public static final int AWAITS_APPROVAL = 10;
 
   /** Whoever read the output has gone: what a shell says of a program that SIGPIPE has ended. */
   public static final int OUTPUT_CLOSED = 141;

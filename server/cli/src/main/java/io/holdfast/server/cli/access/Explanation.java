@@ -201,6 +201,8 @@ record Explanation(Access access, Action action) {
       case TENANT_QUOTA -> "Run holdfast tenant list to see the tenant's usage and quotas.";
       case ROOT_USER_REQUIRED ->
           "Authentication requires a user root with the root role. Run holdfast auth init to create it.";
+      case INVALID_AUTH_MANAGEMENT ->
+          "While authentication is enabled, the user root and its root role must stay. No role can include root, and a permission needs a range that is not empty.";
       default -> remedy(failure.errorState());
     };
   }

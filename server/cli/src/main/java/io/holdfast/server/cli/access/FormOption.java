@@ -1,13 +1,13 @@
-package io.holdfast.server.cli;
+package io.holdfast.server.cli.access;
 
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** In which form a command answers. */
-final class FormOption {
+public final class FormOption {
   /** The forms by the name they have on the command line. */
-  enum Form {
+  public enum Form {
     simple,
     json,
     table
@@ -26,29 +26,29 @@ final class FormOption {
   private boolean hex;
 
   /** As if the command line had named this format. */
-  static FormOption of(String name) {
+  public static FormOption of(String name) {
     FormOption option = new FormOption();
     option.form = Form.valueOf(name);
     return option;
   }
 
   /** The default format that an environment variable names, valid or not. */
-  static Optional<String> fromEnvironment() {
+  public static Optional<String> fromEnvironment() {
     return Stream.of("HOLDFAST_WRITE_OUT", "ETCDCTL_WRITE_OUT")
         .map(System::getenv)
         .filter(name -> name != null && !name.isEmpty())
         .findFirst();
   }
 
-  Output output() {
+  public Output output() {
     return new Output(hex);
   }
 
-  boolean isTable() {
+  public boolean isTable() {
     return form == Form.table;
   }
 
-  boolean isJson() {
+  public boolean isJson() {
     return form == Form.json;
   }
 }

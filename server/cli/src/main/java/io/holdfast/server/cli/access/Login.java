@@ -1,9 +1,8 @@
 package io.holdfast.server.cli.access;
 
-import io.holdfast.formats.text.SavedText;
+import io.holdfast.api.internal.SecretFile;
 import io.holdfast.server.cli.access.OptionValues.Source;
 import io.holdfast.server.cli.access.OptionValues.Value;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,7 +15,6 @@ import java.util.Optional;
  * @param file where the driver can read the password again, such as a renewed token
  */
 public record Login(String name, String password, Optional<Path> file) {
-  private static final int FILE_BYTES_MAX = 16_384;
   private static final String USER = "user";
   private static final String PASSWORD = "password";
   private static final String PASSWORD_FILE = "password-file";
@@ -70,7 +68,7 @@ public record Login(String name, String password, Optional<Path> file) {
       Optional<Value> password = given(options, one);
       if (password.isPresent()) {
         String first = read(password.get(), input);
-        return Optional.of(new Login(name, first, rereadable(password.get(), first)));
+        return Optional.of(new Login(name, first, rereadable(password.get())));
       }
       if (one == source && colon >= 0) {
         return Optional.of(new Login(name, text.substring(colon + 1)));
@@ -88,21 +86,11 @@ public record Login(String name, String password, Optional<Path> file) {
     return Optional.of(new Login(name, asked));
   }
 
-  /** The driver takes a file's whole text, and cannot read a pipe twice. */
-  private static Optional<Path> rereadable(Value given, String password) {
-    if (given.option().equals(PASSWORD) || given.text().equals("-")) {
-      return Optional.empty();
-    }
-    Path file = Path.of(given.text());
-    try {
-      return Files.isRegularFile(file)
-              && Files.size(file) <= FILE_BYTES_MAX
-              && Files.readString(file).replaceFirst("[\r\n]+$", "").equals(password)
-          ? Optional.of(file)
-          : Optional.empty();
-    } catch (IOException otherEncoding) {
-      return Optional.empty();
-    }
+  /** The driver cannot read a pipe twice. */
+  private static Optional<Path> rereadable(Value given) {
+    return given.option().equals(PASSWORD) || given.text().equals("-")
+        ? Optional.empty()
+        : Optional.of(Path.of(given.text())).filter(Files::isRegularFile);
   }
 
   /** A password that stands beside the user, from one source. */
@@ -118,12 +106,7 @@ public record Login(String name, String password, Optional<Path> file) {
     String password;
     try {
       password =
-          isInput
-              ? firstLine(input)
-              : SavedText.of(Files.readAllBytes(Path.of(given.text())))
-                  .lines()
-                  .findFirst()
-                  .orElse("");
+          isInput ? SecretFile.firstLine(input) : SecretFile.firstLine(Path.of(given.text()));
     } catch (IOException | IllegalArgumentException unreadable) {
       throw CommandFailure.usage(
           given.name() + "=" + given.text() + " cannot be read: " + Reasons.of(unreadable),
@@ -135,14 +118,5 @@ public record Login(String name, String password, Optional<Path> file) {
           "Put only the password on the first line.");
     }
     return password;
-  }
-
-  /** What follows stays in the stream: it may be the value to put. */
-  private static String firstLine(InputStream input) throws IOException {
-    ByteArrayOutputStream line = new ByteArrayOutputStream();
-    for (int next = input.read(); next >= 0 && next != '\n'; next = input.read()) {
-      line.write(next);
-    }
-    return SavedText.of(line.toByteArray()).lines().findFirst().orElse("");
   }
 }

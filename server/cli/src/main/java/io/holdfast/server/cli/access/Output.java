@@ -1,10 +1,9 @@
-package io.holdfast.server.cli;
+package io.holdfast.server.cli.access;
 
 import io.holdfast.api.internal.Platform;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.KeyValue;
-import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.text.Table;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -34,7 +33,7 @@ public final class Output implements AutoCloseable {
   /**
    * @param hex whether keys and values are written as {@code \xNN}
    */
-  Output(boolean hex) {
+  public Output(boolean hex) {
     this.hex = hex;
   }
 
@@ -47,7 +46,7 @@ public final class Output implements AutoCloseable {
     }
   }
 
-  void line(Bytes content) {
+  public void line(Bytes content) {
     if (hex) {
       line(cell(content));
     } else {
@@ -55,25 +54,25 @@ public final class Output implements AutoCloseable {
     }
   }
 
-  /** A key or value as text that stays on one line. */
-  String cell(Bytes content) {
+  /** A key or value as the text of a cell in a {@link Table}. */
+  public String cell(Bytes content) {
     return hex
         ? HexFormat.of().withPrefix("\\x").formatHex(content.toByteArray())
-        : TerminalText.line(content.asUtf8());
+        : content.asUtf8();
   }
 
-  void line(String text) {
+  public void line(String text) {
     line(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** The key on a line, its value on the next. */
-  void lines(KeyValue keyValue) {
+  public void lines(KeyValue keyValue) {
     line(keyValue.key());
     line(keyValue.value());
   }
 
   /** A part of a line. */
-  void text(String text) {
+  public void text(String text) {
     try {
       stream.write(text.getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {
@@ -90,7 +89,7 @@ public final class Output implements AutoCloseable {
     }
   }
 
-  void flush() {
+  public void flush() {
     try {
       stream.flush();
     } catch (IOException failed) {
@@ -103,8 +102,7 @@ public final class Output implements AutoCloseable {
     if (isPipe(failed)) {
       return new CommandFailure(ExitCodes.OUTPUT_CLOSED, "", "");
     }
-    return new CommandFailure(
-        ExitCodes.FAILED, "cannot write the output: " + failed.getMessage(), "");
+    return CommandFailure.failed("cannot write the output: " + failed.getMessage(), "");
   }
 
   private static boolean isPipe(IOException failed) {

@@ -38,6 +38,10 @@ public final class OverrideOption {
     return this;
   }
 
+  public void setMessage(String text) {
+    message = text;
+  }
+
   public boolean isEmergency() {
     return emergency;
   }

@@ -1,4 +1,4 @@
-package io.holdfast.server.cli.admin;
+package io.holdfast.server.cli.access;
 
 import io.holdfast.driver.KeyRange;
 import picocli.CommandLine.Model.CommandSpec;
@@ -6,25 +6,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that turn the arguments KEY and RANGE_END into the key range of a permission. */
-final class PermittedKeys {
+/** The options that turn the arguments KEY and RANGE_END into a key range. */
+public final class RangeExtent {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
   @Option(
       names = "--prefix",
       description = "Select all keys with the prefix KEY; \"\" selects every key.")
-  private boolean prefix;
+  public boolean prefix;
 
   @Option(names = "--from-key", description = "Select all keys greater than or equal to KEY.")
-  private boolean fromKey;
+  public boolean fromKey;
 
   /**
    * Returns the key range that the arguments and options select.
    *
    * @param rangeEnd the end of the range; null if there is none
    */
-  KeyRange range(String key, String rangeEnd) {
+  public KeyRange range(String key, String rangeEnd) {
     int ways = (rangeEnd == null ? 0 : 1) + (prefix ? 1 : 0) + (fromKey ? 1 : 0);
     if (ways > 1) {
       throw unusable("specify only one of RANGE_END, --prefix and --from-key");

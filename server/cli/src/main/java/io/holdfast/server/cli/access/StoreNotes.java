@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.access;
 
+import io.holdfast.server.cli.text.Notes;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -28,11 +29,25 @@ public final class StoreNotes {
    * already {@code printed} by the draft's preview.
    */
   public static <T> T ofDraft(List<String> printed, Supplier<T> creation) {
+    return worded(note -> withoutRepeats(note, printed), creation);
+  }
+
+  /** Runs a write, and adds the store's warnings to {@code printed} as they are printed. */
+  public static <T> T recording(List<String> printed, Supplier<T> write) {
+    return worded(
+        note -> {
+          printed.add(note);
+          return Optional.of(note);
+        },
+        write);
+  }
+
+  private static <T> T worded(Function<String, Optional<String>> wording, Supplier<T> call) {
     Logger notes = logger();
     Filter usual = notes.getFilter();
-    notes.setFilter(printer(note -> withoutRepeats(note, printed)));
+    notes.setFilter(printer(wording));
     try {
-      return creation.get();
+      return call.get();
     } finally {
       notes.setFilter(usual);
     }
@@ -64,9 +79,7 @@ public final class StoreNotes {
 
   private static Filter printer(Function<String, Optional<String>> wording) {
     return note -> {
-      wording
-          .apply(note.getMessage())
-          .ifPresent(text -> System.err.println("holdfast: warning: " + text));
+      wording.apply(note.getMessage()).ifPresent(text -> Notes.print(null, "warning: " + text));
       return false;
     };
   }

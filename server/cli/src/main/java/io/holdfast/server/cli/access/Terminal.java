@@ -31,6 +31,14 @@ public final class Terminal {
     }
   }
 
+  /** Asks a question that yes or no answers; false if there is no terminal. */
+  public static boolean agrees(String question) {
+    return isThere()
+        && Optional.ofNullable(System.console().readLine("%s [y/N] ", question))
+            .filter(answer -> answer.strip().matches("(?i)y|yes"))
+            .isPresent();
+  }
+
   /** Asks without showing what is typed; empty when nobody is there. */
   static Optional<String> askSecret(String question) {
     if (isThere()) {

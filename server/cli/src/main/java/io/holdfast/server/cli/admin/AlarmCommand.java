@@ -2,17 +2,15 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.admin.Alarm;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.server.cli.access.Action;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code holdfast alarm}: lists and disarms the alarms that restrict the store. */
 @Command(
     name = "alarm",
-    mixinStandardHelpOptions = true,
     description = "List and disarm alarms.",
     footer = {
       "",
@@ -30,8 +28,9 @@ public final class AlarmCommand extends Group {
       description = "List the active alarms. Prints nothing if there are none.",
       footer = {"", "Examples:", "  holdfast alarm list"})
   int list(@Mixin StoreOptions store) {
-    return store.askAsAnyUser(
-        "list", "the alarms", administration -> answer(administration.maintenance().alarms()));
+    return store.ask(
+        Action.ofUser("list", "the alarms"),
+        administration -> answer(administration.maintenance().alarms()));
   }
 
   @Command(
@@ -46,8 +45,7 @@ public final class AlarmCommand extends Group {
       })
   int disarm(@Mixin StoreOptions store) {
     return store.ask(
-        "disarm",
-        "the alarms",
+        Action.ofRoot("disarm", "the alarms"),
         administration -> {
           List<Alarm> raised = administration.maintenance().alarms();
           raised.forEach(administration.maintenance()::disarm);
@@ -56,7 +54,7 @@ public final class AlarmCommand extends Group {
   }
 
   private static CommandOutput answer(List<Alarm> alarms) {
-    return new CommandOutput(
+    return CommandOutput.lines(
         alarms.stream()
             .map(
                 alarm ->
@@ -64,8 +62,8 @@ public final class AlarmCommand extends Group {
                         + Long.toUnsignedString(alarm.memberId())
                         + " alarm:"
                         + name(alarm)
-                        + " \n")
-            .collect(Collectors.joining()),
+                        + " ")
+            .toList(),
         Map.of(
             "alarms",
             alarms.stream()
@@ -73,8 +71,7 @@ public final class AlarmCommand extends Group {
                     alarm ->
                         JsonText.object(
                             "memberID", JsonText.id(alarm.memberId()), "alarm", number(alarm)))
-                .toList()),
-        Optional.empty());
+                .toList()));
   }
 
   private static String name(Alarm alarm) {

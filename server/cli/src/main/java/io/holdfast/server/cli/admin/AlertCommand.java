@@ -4,10 +4,8 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Alerts.Alert;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +17,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast alert}: the firing alerts that block staged rollouts. */
 @Command(
     name = "alert",
-    mixinStandardHelpOptions = true,
     description = "List or clear the firing alerts that block staged rollouts.",
     footer = {
       "",
@@ -34,7 +31,7 @@ public final class AlertCommand extends Group {
       footer = {"", "Examples:", "  holdfast alert list --application shop -w table"})
   int list(@Mixin StoreOptions store, @Mixin ApplicationOptions application) {
     String target = application.target();
-    return store.askAsAnyUser("list", "the alerts", all -> output(all.alerts().list(target)));
+    return store.ask(Action.ofUser("list", "the alerts"), all -> output(all.alerts().list(target)));
   }
 
   @Command(
@@ -60,22 +57,17 @@ public final class AlertCommand extends Group {
           String name) {
     String target = application.requiredTarget();
     String layer = profile == null ? target : ApplicationKeys.of(target).layer(profile);
-    return store
-        .access()
-        .use(
-            new Action("clear", "the alerts of " + layer, "--prefix readwrite " + layer),
-            connection -> {
-              List<Alert> cleared =
-                  Administration.of(connection).alerts().clear(layer, name == null ? "" : name);
-              if (cleared.isEmpty()) {
-                throw new CommandFailure(
-                    ExitCodes.FAILED,
-                    "no such alert is firing for " + layer,
-                    "See holdfast alert list.");
-              }
-              store.print(output(cleared));
-              return 0;
-            });
+    return store.use(
+        new Action("clear", "the alerts of " + layer, "--prefix readwrite " + layer),
+        connection -> {
+          List<Alert> cleared =
+              Administration.of(connection).alerts().clear(layer, name == null ? "" : name);
+          if (cleared.isEmpty()) {
+            throw CommandFailure.failed(
+                "no such alert is firing for " + layer, "See holdfast alert list.");
+          }
+          return output(cleared);
+        });
   }
 
   private static CommandOutput output(List<Alert> alerts) {
@@ -87,11 +79,11 @@ public final class AlertCommand extends Group {
 
   private static List<String> row(Alert alert) {
     return List.of(
-        TerminalText.line(alert.layer()),
-        TerminalText.line(alert.name()) + (alert.ignored() ? " (ignored)" : ""),
+        alert.layer(),
+        alert.name() + (alert.ignored() ? " (ignored)" : ""),
         alert.since().truncatedTo(ChronoUnit.SECONDS).toString(),
         alert.expires().truncatedTo(ChronoUnit.SECONDS).toString(),
-        TerminalText.line(alert.summary()));
+        alert.summary());
   }
 
   private static Map<String, Object> json(Alert alert) {

@@ -1,13 +1,14 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.RangeRequest;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.content.Folder;
+import io.holdfast.server.cli.plan.LayerPrefix;
 import io.holdfast.server.cli.plan.Plans;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that select an application. */
@@ -15,12 +16,7 @@ final class ApplicationOptions {
   @Option(names = "--application", paramLabel = "name", description = "The application's name.")
   private String application = "";
 
-  @Option(
-      names = "--prefix",
-      paramLabel = "prefix",
-      defaultValue = "config/",
-      description = "What the layers start with (default: ${DEFAULT-VALUE}).")
-  private String prefix;
+  @Mixin private LayerPrefix prefix;
 
   static void checkName(String application) {
     if (!application.isEmpty() && !Layer.isName(application)) {
@@ -32,7 +28,7 @@ final class ApplicationOptions {
   /** Returns the application's key prefix, or an empty string if no application is given. */
   String target() {
     checkName(application);
-    return application.isEmpty() ? "" : new ApplicationKeys(prefix, application).target();
+    return application.isEmpty() ? "" : new ApplicationKeys(prefix.text(), application).target();
   }
 
   String requiredTarget() {
@@ -46,9 +42,7 @@ final class ApplicationOptions {
   static Optional<String> absence(Connection store, String prefix, String application) {
     ApplicationKeys place = new ApplicationKeys(prefix, application);
     boolean hasKeys =
-        place.ownPrefixes().stream()
-            .map(own -> RangeRequest.of(KeyRange.prefix(own)).keysOnly().limit(1))
-            .anyMatch(first -> !store.range(first).keyValues().isEmpty());
+        place.ownPrefixes().stream().anyMatch(own -> Folder.startingWith(own).hasKeys(store, 0));
     return hasKeys
         ? Optional.empty()
         : Optional.of(
@@ -59,6 +53,8 @@ final class ApplicationOptions {
 
   /** Returns a warning if the application's name is probably misspelled. */
   Optional<String> misspelling(Connection store) {
-    return application.isEmpty() ? Optional.empty() : Plans.misspelling(store, prefix, application);
+    return application.isEmpty()
+        ? Optional.empty()
+        : Plans.misspelling(store, prefix.text(), application);
   }
 }

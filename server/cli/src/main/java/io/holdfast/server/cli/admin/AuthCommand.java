@@ -17,7 +17,6 @@ import picocli.CommandLine.Option;
 /** {@code holdfast auth}: enables and disables authentication. */
 @Command(
     name = "auth",
-    mixinStandardHelpOptions = true,
     description = "Enable or disable authentication.",
     footer = {
       "",
@@ -49,9 +48,7 @@ public final class AuthCommand extends Group {
     Access access = store.access();
     char[] password = NewPassword.of(ROOT, Optional.ofNullable(file));
     return store.ask(
-        access,
-        "enable",
-        "authentication",
+        Action.ofRoot("enable", "authentication"),
         administration -> {
           Users users = administration.users();
           if (users.isAuthenticationOn()) {
@@ -80,8 +77,7 @@ public final class AuthCommand extends Group {
   private static void confirm(Access root) {
     try {
       root.use(
-          Action.ofRoot("list", "the users"),
-          store -> Administration.of(store).users().list().size());
+          Action.ofRoot("list", "the users"), store -> Administration.of(store).users().list());
     } catch (CommandFailure refused) {
       throw refused.exitCode() == ExitCodes.REFUSED
           ? new CommandFailure(
@@ -123,8 +119,7 @@ public final class AuthCommand extends Group {
 
   private static int change(StoreOptions store, String verb, String done, Consumer<Users> change) {
     return store.ask(
-        verb,
-        "authentication",
+        Action.ofRoot(verb, "authentication"),
         administration -> {
           change.accept(administration.users());
           return CommandOutput.line(
@@ -138,8 +133,7 @@ public final class AuthCommand extends Group {
       footer = {"", "Examples:", "  holdfast auth status"})
   int status(@Mixin StoreOptions store) {
     return store.ask(
-        "read",
-        "the authentication status",
+        Action.ofRoot("read", "the authentication status"),
         administration -> {
           boolean enabled = administration.users().isAuthenticationOn();
           return CommandOutput.line(

@@ -7,9 +7,9 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Erasure;
 import io.holdfast.driver.admin.Maintenance;
 import io.holdfast.driver.admin.Member;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.text.TerminalText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,8 +60,12 @@ final class ClusterErasure {
         new CommandOutput(
             text.toString(),
             Map.of(
-                "erased", erased, "remaining", remaining, "compacted_revision", compactedRevision),
-            Optional.empty()));
+                "erased",
+                erased,
+                "remaining",
+                remaining,
+                "compacted_revision",
+                compactedRevision)));
     options.explain(
         "Existing backups and WAL archives are unchanged; delete those that have the values.\n"
             + "So are the restore-*.db files of `holdfast cluster restore`: to delete them, run"
@@ -99,7 +103,7 @@ final class ClusterErasure {
           name,
           "",
           failed.errorState() == ErrorState.NOT_SUPPORTED
-              ? "it is a learner, or its release cannot erase; promote or upgrade it"
+              ? "it is a learner or an etcd server, which cannot erase; promote a learner"
               : failed.getMessage() + "; erase again when it is healthy");
     }
   }
@@ -126,8 +130,6 @@ final class ClusterErasure {
   private void report(String member, String path, String reason) {
     remaining.add(Map.of("member", member, "path", path, "reason", reason));
     String where = path.isEmpty() ? "its files" : path;
-    options.complain(
-        TerminalText.line(
-            "member " + member + " may still have plaintext in " + where + ": " + reason));
+    options.complain("member " + member + " may still have plaintext in " + where + ": " + reason);
   }
 }

@@ -2,6 +2,7 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Administration;
+import io.holdfast.server.cli.access.Action;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,8 +38,7 @@ public final class CompactionCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     return store.use(
-        "compact",
-        "the history before revision " + revision,
+        Action.ofRoot("compact", "the history before revision " + revision),
         connection -> {
           compact(connection);
           return CommandOutput.line("compacted revision " + revision, Map.of("revision", revision));

@@ -3,21 +3,21 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.History;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.formats.keys.ProfileLayers;
-import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.LayerPrefix;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.RevealHint;
+import io.holdfast.server.cli.text.TerminalText;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "",
       "The history survives compaction. Each layer keeps up to 1,000 changes and 4 MiB."
     })
-final class ConfigHistoryCommand implements Callable<Integer> {
+public final class ConfigHistoryCommand implements Callable<Integer> {
   @Mixin private StoreOptions store;
   @Mixin private HistoryScopeOptions options;
 
@@ -67,11 +67,11 @@ final class ConfigHistoryCommand implements Callable<Integer> {
                   RevealHint.isNeeded(
                       found.entries().stream().map(History.Entry::changes).toList()));
               if (found.entries().isEmpty()) {
-                store.complain(TerminalText.line("no changes are recorded for " + layer));
+                store.complain("no changes are recorded for " + layer);
               }
               Plans.misspelling(connection, scope.prefix(), scope.application())
                   .ifPresent(store::complain);
-              found.notes().forEach(note -> store.complain(TerminalText.line("note: " + note)));
+              found.notes().forEach(note -> store.complain("note: " + note));
               if (found.more()) {
                 store.complain("note: raise --limit to see older changes");
               }
@@ -85,8 +85,7 @@ final class ConfigHistoryCommand implements Callable<Integer> {
         JsonText.object(
             "entries", found.entries().stream().map(ConfigHistoryCommand::json).toList(),
             "more", found.more(),
-            "notes", found.notes()),
-        Optional.empty());
+            "notes", found.notes()));
   }
 
   private static String text(History.Entry entry) {
@@ -137,20 +136,16 @@ final class ConfigHistoryCommand implements Callable<Integer> {
         "  holdfast config purge-history shop --yes",
         "",
         "Requires root. Removes the history, and the drafts and rollouts that are not in use.",
+        "Exits with 1 if a draft, a rollout or an earlier revision may still have a value.",
         "Then run 'holdfast defrag --erase' to remove the values from the members' files."
       })
-  static final class Purge implements Callable<Integer> {
+  public static final class Purge implements Callable<Integer> {
     @Mixin private StoreOptions store;
 
     @Parameters(paramLabel = "APPLICATION", description = "The application's name.")
     private String application;
 
-    @Option(
-        names = "--prefix",
-        paramLabel = "prefix",
-        defaultValue = Layer.DEFAULT_ROOT,
-        description = "What the layers start with (default: ${DEFAULT-VALUE}).")
-    private String prefix;
+    @Mixin private LayerPrefix prefix;
 
     @Option(
         names = "--keep-revisions",
@@ -165,7 +160,7 @@ final class ConfigHistoryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-      String target = ProfileLayers.asFolder(prefix) + application + "/";
+      String target = ProfileLayers.asFolder(prefix.text()) + application + "/";
       if (confirmed == keepRevisions) {
         throw CommandFailure.usage(
                 confirmed
@@ -174,33 +169,40 @@ final class ConfigHistoryCommand implements Callable<Integer> {
                 confirmed ? "Leave one out." : "To accept that, repeat the command with --yes.")
             .unchanged();
       }
-      return store.use(
-          "purge",
-          "the history of " + target,
-          connection -> {
-            History.Purged purged =
-                Administration.of(connection).history().purge(prefix, application, keepRevisions);
-            List<String> remaining = new ArrayList<>(purged.remaining());
-            if (purged.removedDrafts() == 0 && purged.compactedRevision() == 0) {
-              ApplicationOptions.absence(connection, prefix, application).ifPresent(remaining::add);
-              Plans.misspelling(connection, ProfileLayers.asFolder(prefix), application)
-                  .map(TerminalText::line)
-                  .ifPresent(store::complain);
-            }
-            explain("note: ", purged.notes());
-            explain("note: earlier values remain in ", purged.outOfReach());
-            remaining.forEach(one -> store.complain(TerminalText.line("warning: " + one)));
-            return CommandOutput.line(
-                TerminalText.line("purged the history of " + target),
-                JsonText.object(
-                    "target", target,
-                    "complete", remaining.isEmpty(),
-                    "removed_drafts", purged.removedDrafts(),
-                    "compacted_revision", purged.compactedRevision(),
-                    "notes", purged.notes(),
-                    "remaining", remaining,
-                    "out_of_reach", purged.outOfReach()));
-          });
+      return store
+          .access()
+          .use(
+              Action.ofRoot("purge", "the history of " + target),
+              connection -> {
+                History.Purged purged =
+                    Administration.of(connection)
+                        .history()
+                        .purge(prefix.text(), application, keepRevisions);
+                List<String> remaining = new ArrayList<>(purged.remaining());
+                if (purged.removedDrafts() == 0 && purged.compactedRevision() == 0) {
+                  ApplicationOptions.absence(connection, prefix.text(), application)
+                      .ifPresent(remaining::add);
+                  Plans.misspelling(connection, ProfileLayers.asFolder(prefix.text()), application)
+                      .ifPresent(store::complain);
+                }
+                explain("note: ", purged.notes());
+                explain("note: earlier values remain in ", purged.outOfReach());
+                remaining.forEach(one -> store.complain("error: " + one));
+                store.print(
+                    CommandOutput.line(
+                        remaining.isEmpty()
+                            ? "purged the history of " + target
+                            : "the purge of " + target + " is incomplete",
+                        JsonText.object(
+                            "target", target,
+                            "complete", remaining.isEmpty(),
+                            "removed_drafts", purged.removedDrafts(),
+                            "compacted_revision", purged.compactedRevision(),
+                            "notes", purged.notes(),
+                            "remaining", remaining,
+                            "out_of_reach", purged.outOfReach())));
+                return remaining.isEmpty() ? 0 : ExitCodes.FAILED;
+              });
     }
 
     private void explain(String start, List<String> lines) {
@@ -218,7 +220,7 @@ final class ConfigHistoryCommand implements Callable<Integer> {
         "",
         "Requires root."
       })
-  static final class Recording implements Callable<Integer> {
+  public static final class Recording implements Callable<Integer> {
     @Mixin private StoreOptions store;
 
     @Parameters(paramLabel = "PREFIX", description = "What the layers start with.")
@@ -231,8 +233,7 @@ final class ConfigHistoryCommand implements Callable<Integer> {
     public Integer call() {
       String root = ProfileLayers.asFolder(prefix);
       return store.ask(
-          stop ? "stop recording" : "record",
-          "the history under " + root,
+          Action.ofRoot(stop ? "stop recording" : "record", "the history under " + root),
           all -> {
             if (stop) {
               all.history().stopRecording(root);
@@ -240,8 +241,7 @@ final class ConfigHistoryCommand implements Callable<Integer> {
               all.history().startRecording(root);
             }
             return CommandOutput.line(
-                TerminalText.line(
-                    (stop ? "no longer recording" : "recording") + " the history under " + root),
+                (stop ? "no longer recording" : "recording") + " the history under " + root,
                 JsonText.object("prefix", root, "recorded", !stop));
           });
     }

@@ -6,7 +6,6 @@ import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.History;
-import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.driver.rollout.Draft;
@@ -15,10 +14,8 @@ import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanJson;
@@ -48,9 +45,9 @@ import picocli.CommandLine.Parameters;
       "  holdfast config rollback shop 1201 --undo      # only the change of that revision",
       "",
       "The shared layers are not rolled back; for those, name the application 'application'.",
-      "If the change needs approval, it becomes a draft, and the exit code is 5."
+      "If the change needs approval, it becomes a draft, and the exit code is 10."
     })
-final class ConfigRollbackCommand implements Callable<Integer> {
+public final class ConfigRollbackCommand implements Callable<Integer> {
   private static final int NAMED_MAX = 5;
 
   @Mixin private StoreOptions store;
@@ -108,10 +105,8 @@ final class ConfigRollbackCommand implements Callable<Integer> {
             : history.planRollback(options.scope(), revision, layerOnly, options.reveal());
     List<List<KeyChange>> steps = rollback.steps();
     if (steps.size() > 1 && !inSteps) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          TerminalText.line(
-              "one revision cannot restore the properties: " + rollback.conflicts().orElse("")),
+      throw CommandFailure.failed(
+          "one revision cannot restore the properties: " + rollback.conflicts().orElse(""),
           "Use --in-steps to write " + steps.size() + " revisions; readers may see each of them.");
     }
     if (dryRun) {
@@ -162,9 +157,7 @@ final class ConfigRollbackCommand implements Callable<Integer> {
   private void check(Connection connection, List<List<KeyChange>> steps) {
     History.Scope scope = options.scope();
     Preview.Options direct =
-        Preview.Options.DEFAULT
-            .withPlan(Plan.Options.DEFAULT.withPrefix(scope.prefix()))
-            .withSchemaOverride(override.isGiven());
+        Previewer.optionsUnder(Optional.of(scope.prefix())).withSchemaOverride(override.isGiven());
     List<Preview.Finding> findings =
         Previewer.of(connection, steps, direct).findings().stream()
             .filter(one -> dryRun || one.kind() != Kind.APPROVAL)
@@ -175,19 +168,17 @@ final class ConfigRollbackCommand implements Callable<Integer> {
     new Findings(
             Optional.of(scope.prefix()),
             Map.of(Kind.APPROVAL, "The rollback then becomes a draft."))
-        .report(findings, dryRun, note -> store.complain(TerminalText.line(note)));
+        .report(findings, dryRun, store::complain);
   }
 
   private static long apply(Rollouts rollouts, List<KeyChange> changes) {
     Rollouts.Applied applied = rollouts.apply(changes);
     if (!applied.conflicts().isEmpty()) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          TerminalText.line(
-              applied.conflicts().stream()
-                  .limit(NAMED_MAX)
-                  .map(Bytes::toString)
-                  .collect(Collectors.joining(", ", "another client has just changed ", ""))),
+      throw CommandFailure.failed(
+          applied.conflicts().stream()
+              .limit(NAMED_MAX)
+              .map(Bytes::toString)
+              .collect(Collectors.joining(", ", "another client has just changed ", "")),
           "Run the command again.");
     }
     return applied.revision();
@@ -207,17 +198,10 @@ final class ConfigRollbackCommand implements Callable<Integer> {
                 override.message(),
                 rollback.steps().get(step),
                 false));
-    String name = RolloutCommand.reference(rollouts, draft);
     print(rollback, null, draft.name());
     boolean last = step + 1 == rollback.steps().size();
-    throw new CommandFailure(
-        ExitCodes.REFUSED,
-        "not rolled back yet: the draft " + draft.name() + " needs approval",
-        "Have someone else run holdfast draft approve "
-            + name
-            + ", then run holdfast rollout start "
-            + name
-            + (last ? "." : ". Then run this command again for the next step."));
+    throw RolloutCommand.awaitsApproval(
+        "not rolled back", draft, last ? "." : ". Then run this command again for the next step.");
   }
 
   /**
@@ -242,8 +226,7 @@ final class ConfigRollbackCommand implements Callable<Integer> {
                 "plan", PlanJson.of(rollback.plan()),
                 "keys", keys,
                 "revision", written,
-                "draft", draft),
-            Optional.empty()));
+                "draft", draft)));
     store.explainMasks(RevealHint.isNeeded(rollback.plan().applications()));
   }
 }

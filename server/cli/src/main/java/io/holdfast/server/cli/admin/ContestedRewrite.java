@@ -19,7 +19,6 @@ import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.StoredFolders;
-import io.holdfast.server.reserved.CompanionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -184,6 +183,6 @@ final class ContestedRewrite {
     Bytes key = whole(name);
     return keys.get(name).contentType().isEmpty()
         ? List.of(key)
-        : List.of(key, key.concat(Bytes.of(CompanionKey.suffix())));
+        : List.of(key, Folder.typeKey(key));
   }
 }

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Set;
 
 /** The deadlines of temporary changes as text and as JSON. */
-final class DeadlineText {
+public final class DeadlineText {
   private static final int NAMES_MAX = 10;
 
   private DeadlineText() {}
 
   /** Describes a deadline, for example as "temporary until 2026-01-02T15:04:05Z". */
-  static String of(Deadline deadline) {
+  public static String of(Deadline deadline) {
     String due = deadline.due().map(at -> at.truncatedTo(ChronoUnit.SECONDS).toString()).orElse("");
     String state =
         switch (deadline.state()) {
@@ -27,29 +27,15 @@ final class DeadlineText {
           case "restored" -> "ended at its deadline " + due;
           default -> "deadline " + deadline.state();
         };
-    return state
-        + deadline.detail().map(text -> " (" + text + ")").orElse("")
-        + deadline
-            .cancelRequestedBy()
-            .map(user -> "; " + user + " asks to make it permanent, which needs approval")
-            .orElse("");
-  }
-
-  /** Returns the text that a list of rollouts appends to the state of a temporary change. */
-  static String mark(Deadline deadline) {
-    return switch (deadline.state()) {
-      case "unpublished", "pending" -> ",temporary";
-      case "failing" -> ",overdue";
-      default -> "";
-    };
+    return state + deadline.detail().map(text -> " (" + text + ")").orElse("");
   }
 
   /** Describes a deadline with the name of its rollout, for a list of properties. */
-  static String withRollout(Deadline deadline) {
+  public static String withRollout(Deadline deadline) {
     return of(deadline) + ", by rollout " + deadline.rollout().orElse("").replaceFirst("@.*", "");
   }
 
-  static Map<String, Deadline> byProperty(ApplicationProperties found) {
+  public static Map<String, Deadline> byProperty(ApplicationProperties found) {
     Map<String, Deadline> deadlines = new HashMap<>();
     found.deadlines().forEach(one -> one.properties().forEach(name -> deadlines.put(name, one)));
     return deadlines;
@@ -60,7 +46,7 @@ final class DeadlineText {
    * Those are the temporary removal of a property, which has no row, and a change whose automatic
    * undo will fail.
    */
-  static List<String> withoutRow(ApplicationProperties found) {
+  public static List<String> withoutRow(ApplicationProperties found) {
     Set<String> rows = new HashSet<>();
     found.properties().forEach(one -> rows.add(one.name()));
     return found.deadlines().stream()
@@ -85,7 +71,7 @@ final class DeadlineText {
         .toList();
   }
 
-  static Map<String, Object> json(Deadline deadline) {
+  public static Map<String, Object> json(Deadline deadline) {
     Map<String, Object> json =
         JsonText.object(
             "duration_millis", deadline.duration().toMillis(), "state", deadline.state());

@@ -2,8 +2,6 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.Operation;
 import io.holdfast.driver.PutRequest;
@@ -12,15 +10,11 @@ import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.schema.SchemaKey.Kind;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * {@code holdfast schema secrets} for one application: declares property names as secret or as
@@ -35,34 +29,26 @@ record DeclaredSecrets(String target, boolean ordinary) {
     for (String name : names) {
       if (SchemaKey.parse(keyOf(name)).filter(key -> key.id().equals(name)).isEmpty()) {
         throw CommandFailure.usage(
-            "invalid property name: " + TerminalText.line(name),
+            "invalid property name: " + name,
             "Use up to 200 characters, with dots instead of slashes, and without @.");
       }
     }
     String verb = names.isEmpty() ? "read" : "change";
     String permission = (names.isEmpty() ? "read " : "readwrite ") + keyOf("") + " --prefix";
-    return store
-        .access()
-        .use(
-            new Action(verb, "the secrets of " + target, permission),
-            connection -> {
-              if (!names.isEmpty()) {
-                change(connection, names, remove);
-              }
-              if (ordinary && !remove && !names.isEmpty()) {
-                store.explain(
-                    "A value stays masked if its form shows a secret, if a secret refers to it, or if a schema or a wider name declares it one.\n");
-              }
-              List<String> all = declared(connection);
-              store.print(
-                  new CommandOutput(
-                      all.stream()
-                          .map(name -> TerminalText.line(name) + "\n")
-                          .collect(Collectors.joining()),
-                      JsonText.object("target", target, ordinary ? "ordinary" : "secrets", all),
-                      Optional.empty()));
-              return 0;
-            });
+    return store.use(
+        new Action(verb, "the secrets of " + target, permission),
+        connection -> {
+          if (!names.isEmpty()) {
+            change(connection, names, remove);
+          }
+          if (ordinary && !remove && !names.isEmpty()) {
+            store.explain(
+                "A value stays masked if its form shows a secret, if a secret refers to it, or if a schema or a wider name declares it one.\n");
+          }
+          List<String> all = declared(connection);
+          return CommandOutput.lines(
+              all, JsonText.object("target", target, ordinary ? "ordinary" : "secrets", all));
+        });
   }
 
   private void change(Connection connection, List<String> names, boolean remove) {
@@ -71,9 +57,8 @@ record DeclaredSecrets(String target, boolean ordinary) {
     List<Operation> writes = new ArrayList<>();
     for (String name : new TreeSet<>(names)) {
       if (remove && !present.contains(name)) {
-        throw new CommandFailure(
-            ExitCodes.FAILED,
-            TerminalText.line(name + " is not declared " + what + target),
+        throw CommandFailure.failed(
+            name + " is not declared " + what + target,
             "Run the command without names to list those that are.");
       }
       writes.add(
@@ -83,17 +68,7 @@ record DeclaredSecrets(String target, boolean ordinary) {
         writes.add(DeleteRequest.of(KeyRange.single(secret)));
       }
     }
-    try {
-      connection.txn(new TxnRequest(List.of(), writes, List.of()));
-    } catch (HoldfastException failed) {
-      if (!ordinary || failed.errorState() != ErrorState.INVALID_ARGUMENT) {
-        throw failed;
-      }
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          "cannot declare an ordinary name: " + failed.summary(),
-          "If a member runs an earlier release, upgrade it.");
-    }
+    connection.txn(new TxnRequest(List.of(), writes, List.of()));
   }
 
   private List<String> declared(Connection connection) {

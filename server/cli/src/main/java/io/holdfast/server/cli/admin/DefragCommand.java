@@ -1,11 +1,8 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.server.cli.access.Action;
-import java.util.ArrayList;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,11 +48,10 @@ public final class DefragCommand implements Callable<Integer> {
           return endpoint;
         },
         found ->
-            new CommandOutput(
+            CommandOutput.lines(
                 found.keySet().stream()
-                    .map(one -> "Finished defragmenting etcd member[" + one + "]\n")
-                    .collect(Collectors.joining()),
-                Map.of("endpoints", new ArrayList<>(found.keySet())),
-                Optional.empty()));
+                    .map(one -> "Finished defragmenting etcd member[" + one + "]")
+                    .toList(),
+                Map.of("endpoints", found.keySet())));
   }
 }

@@ -12,7 +12,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast downgrade}: etcd's procedure for lowering the API level of a cluster. */
 @Command(
     name = "downgrade",
-    mixinStandardHelpOptions = true,
     description = "Lower the etcd API level that the cluster reports.",
     footer = {
       "",
@@ -20,7 +19,7 @@ import picocli.CommandLine.Parameters;
       "  holdfast downgrade validate 3.5",
       "",
       "This is not needed to roll back to an earlier Holdfast release; see"
-          + " docs/operations/upgrading.md."
+          + " docs/operate/upgrade.md."
     })
 public final class DowngradeCommand extends Group {
   private static final String VERSION_HELP =

@@ -11,13 +11,16 @@ import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.access.StoreNotes;
+import io.holdfast.server.cli.access.Terminal;
 import io.holdfast.server.cli.content.DraftSource;
 import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.Previewer;
 import io.holdfast.server.cli.plan.RestartAdvice;
 import io.holdfast.server.cli.plan.RevealHint;
@@ -27,8 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +41,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast draft}: changes that no application sees yet. */
 @Command(
     name = "draft",
-    mixinStandardHelpOptions = true,
     description = "Prepare and review changes before they are rolled out.",
     footer = {
       "",
@@ -53,6 +55,9 @@ public final class DraftCommand extends Group {
       "The ID that draft diff printed; fails if it was replaced since.";
   private static final String REVIEWED_ID =
       "The ID that draft diff printed; fails if the draft or its effect has changed since.";
+
+  /** Matches a draft's ID, which ends with a digest if other changes have altered its effect. */
+  private static final Pattern REVIEW_ID = Pattern.compile("[0-9a-f]{32}(-.+)?");
 
   @Command(
       name = "create",
@@ -122,8 +127,7 @@ public final class DraftCommand extends Group {
         Previewer.of(
             connection,
             List.of(draft.changes()),
-            Preview.Options.DEFAULT
-                .withPlan(Plan.Options.DEFAULT.withPrefix(root))
+            Previewer.optionsUnder(Optional.of(root))
                 .withSchemaOverride(override.isGiven())
                 .withDraft(
                     new Preview.Draft(
@@ -131,16 +135,12 @@ public final class DraftCommand extends Group {
     Map<Kind, String> remedies =
         Map.of(Kind.DRAFT_NAME, "Choose another name, or replace a draft with --force.");
     new Findings(Optional.of(root), remedies)
-        .report(except(preview.findings(), Kind.APPROVAL), false, notes(store));
+        .report(except(preview.findings(), Kind.APPROVAL), false, store::complain);
     return preview.findings().stream().map(Preview.Finding::message).toList();
   }
 
   private static List<Preview.Finding> except(List<Preview.Finding> findings, Kind... kinds) {
     return findings.stream().filter(one -> !List.of(kinds).contains(one.kind())).toList();
-  }
-
-  private static Consumer<String> notes(StoreOptions store) {
-    return note -> store.complain(TerminalText.line(note));
   }
 
   private static int review(
@@ -149,16 +149,16 @@ public final class DraftCommand extends Group {
       String name,
       Function<Rollouts, Rollout> work,
       boolean reveal) {
-    return RolloutCommand.onDraft(
-        store.access(),
-        new OverrideOption(),
-        verb,
-        name,
-        connection -> {
-          Rollout draft = work.apply(Administration.of(connection).rollouts());
-          store.print(review(store, connection, draft, reveal, true));
-          return 0;
-        });
+    store.print(
+        RolloutCommand.onDraft(
+            store,
+            verb,
+            name,
+            connection -> {
+              Rollout draft = work.apply(Administration.of(connection).rollouts());
+              return review(store, connection, draft, reveal, true);
+            }));
+    return 0;
   }
 
   /**
@@ -168,12 +168,13 @@ public final class DraftCommand extends Group {
   private static CommandOutput review(
       StoreOptions store, Connection connection, Rollout draft, boolean reveal, boolean findings) {
     Rollouts rollouts = Administration.of(connection).rollouts();
-    String reference = RolloutCommand.reference(rollouts, draft);
+    String reference = Plans.withId(draft);
     List<KeyDiff> keys = rollouts.diff(reference, reveal);
     String root = ApplicationKeys.of(draft.draft().target()).root();
     Preview preview =
-        Previewer.ofDraft(
-            connection, reference, keys, Plan.Options.DEFAULT.withPrefix(root).withReveal(reveal));
+        Administration.of(connection)
+            .previews()
+            .ofDraft(reference, Plan.Options.DEFAULT.withPrefix(root).withReveal(reveal));
     Optional<Plan> plan = Optional.of(preview).filter(Previewer::hasPlan).map(Preview::plan);
     Set<String> secret = reveal ? Set.of() : SecretKeys.in(preview);
     Set<String> differences =
@@ -189,7 +190,8 @@ public final class DraftCommand extends Group {
       // Skip approval and conflicts, which the diff already shows, and permissions, because a
       // reviewer need not be allowed to publish.
       Findings.print(
-          except(preview.findings(), Kind.APPROVAL, Kind.CONFLICT, Kind.PERMISSION), notes(store));
+          except(preview.findings(), Kind.APPROVAL, Kind.CONFLICT, Kind.PERMISSION),
+          store::complain);
     }
     if (!reveal
         && (!SecretKeys.in(preview).isEmpty()
@@ -205,9 +207,8 @@ public final class DraftCommand extends Group {
       footer = {"", "Examples:", "  holdfast draft list --application shop"})
   int list(@Mixin StoreOptions store, @Mixin ApplicationOptions application) {
     String target = application.target();
-    return store.useAsAnyUser(
-        "list",
-        "the drafts",
+    return store.use(
+        Action.ofUser("list", "the drafts"),
         connection -> {
           List<Rollout> all = RolloutCommand.list(store, connection, application, target);
           return RolloutAnswers.list(
@@ -229,13 +230,44 @@ public final class DraftCommand extends Group {
   @Command(
       name = "approve",
       description = "Approve someone else's draft.",
-      footer = {"", "Examples:", "  holdfast draft approve bigger-pool --user bob"})
+      footer = {
+        "",
+        "Examples:",
+        "  holdfast draft approve bigger-pool --user bob      # shows the draft, and asks",
+        "  holdfast draft approve bigger-pool --id 5c1f0e7a9b3d42e68a07c4d2f19b6e30 --user bob",
+        "",
+        "Without a terminal, it needs the ID that draft diff printed, in --id or as NAME@ID."
+      })
   int approve(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--id", paramLabel = "id", defaultValue = "", description = REVIEWED_ID)
           String id) {
-    return review(store, "approve", name, all -> all.approve(name, id), false);
+    String qualifier = name.contains("@") ? name.substring(name.indexOf('@') + 1) : "";
+    String reviewed = id.isEmpty() && REVIEW_ID.matcher(qualifier).matches() ? qualifier : id;
+    if (!reviewed.isEmpty()) {
+      return review(store, "approve", name, all -> all.approve(name, reviewed), false);
+    }
+    return RolloutCommand.onDraft(
+        store, "approve", name, connection -> approveOnRequest(store, connection, name));
+  }
+
+  /** Shows a draft, and approves exactly that version of it if the user agrees. */
+  private static int approveOnRequest(StoreOptions store, Connection connection, String name) {
+    Rollouts all = Administration.of(connection).rollouts();
+    Rollout shown = RolloutCommand.find(all, name);
+    store.print(review(store, connection, shown, false, true));
+    String reference = Plans.withId(shown);
+    if (!Terminal.isThere()) {
+      throw CommandFailure.usage(
+          "nothing is approved, because the draft's ID is missing",
+          "To approve these changes, run holdfast draft approve " + reference);
+    }
+    if (!Terminal.agrees("Approve these changes?")) {
+      throw CommandFailure.failed("nothing is approved", "");
+    }
+    store.print(RolloutAnswers.brief(all.approve(reference, shown.draft().id())));
+    return 0;
   }
 
   @Command(

@@ -1,11 +1,10 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.RangeRequest;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.reserved.RecordKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +39,7 @@ record EncryptedApplication(ApplicationKeys keys) {
   }
 
   private boolean hasProfiles(Connection store) {
-    RangeRequest first =
-        RangeRequest.of(KeyRange.prefix(keys.profilesPrefix())).keysOnly().limit(1);
-    return !store.range(first).keyValues().isEmpty();
+    return Folder.startingWith(keys.profilesPrefix()).hasKeys(store, 0);
   }
 
   /**

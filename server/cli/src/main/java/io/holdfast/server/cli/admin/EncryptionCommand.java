@@ -2,18 +2,17 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Encryption;
 import io.holdfast.driver.admin.EncryptionStatus;
 import io.holdfast.formats.layers.Layers;
-import io.holdfast.server.cli.Output;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.text.TerminalText;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -27,7 +26,6 @@ import picocli.CommandLine.Mixin;
 /** {@code holdfast encryption}: manages encryption at rest. */
 @Command(
     name = "encryption",
-    mixinStandardHelpOptions = true,
     description = "Manage encryption at rest.",
     subcommands = UnmaskCommand.class,
     footer = {
@@ -106,46 +104,27 @@ public final class EncryptionCommand extends Group {
             "New values of " + named(prefix) + " are encrypted", Map.of("prefix", prefix)));
     around
         .flatMap(application -> application.warning(prefixes(encryption.status())))
-        .map(TerminalText::line)
         .ifPresent(store::complain);
     return 0;
   }
 
-  static void encryptNewValues(Connection connection, EncryptedApplication application) {
-    Encryption encryption = Administration.of(connection).encryption();
-    try {
-      // Rewrite the schemas before encryption is enabled, as a check of the member's release. A
-      // member that does not support this call would leave the application's schemas and rollouts
-      // unencrypted.
-      encryption.rewriteSchemas(application.keys().target());
-    } catch (HoldfastException failed) {
-      if (!ValueRewrite.needsUpgrade(failed)) {
-        throw failed;
-      }
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          "cannot encrypt an application: " + failed.getMessage(),
-          "Upgrade all members to a Holdfast release that supports this, and run it again.");
-    }
-    application.keys().ownPrefixes().forEach(prefix -> encryption.encrypt(Bytes.utf8(prefix)));
-  }
-
   private static int addApplication(
       StoreOptions store, Connection connection, EncryptedApplication application) {
-    encryptNewValues(connection, application);
-    Plans.misspelling(connection, application.keys().root(), application.keys().application())
+    Encryption encryption = Administration.of(connection).encryption();
+    application.keys().ownPrefixes().forEach(prefix -> encryption.encrypt(Bytes.utf8(prefix)));
+    String root = application.keys().root();
+    String name = application.keys().application();
+    Plans.misspelling(connection, root, name)
         .or(
             () ->
-                ApplicationOptions.absence(
-                        connection, application.keys().root(), application.keys().application())
-                    .map(text -> TerminalText.line("warning: " + text)))
+                ApplicationOptions.absence(connection, root, name).map(text -> "warning: " + text))
         .ifPresent(store::complain);
     ValueRewrite.Result done = rewrite(connection, application);
     int exit =
         report(
             store,
             done,
-            "New values of application " + application.keys().application() + " are encrypted; ",
+            "New values of application " + name + " are encrypted; ",
             Map.of("application", application.keys().target()));
     store.explain(
         "Earlier unencrypted copies stay in the members' files until you run: holdfast defrag --erase\n");
@@ -164,11 +143,10 @@ public final class EncryptionCommand extends Group {
   int remove(@Mixin StoreOptions store, @Mixin EncryptionScope scope) {
     Optional<EncryptedApplication> application = scope.application();
     return store.ask(
-        "stop encrypting",
-        "values of " + named(scope),
+        Action.ofRoot("stop encrypting", "values of " + named(scope)),
         administration -> {
           if (application.isPresent()) {
-            return removeApplication(store, administration.encryption(), application.get());
+            return removeApplication(administration.encryption(), application.get());
           }
           administration.encryption().stop(Bytes.utf8(scope.prefix()));
           return CommandOutput.line(
@@ -178,25 +156,23 @@ public final class EncryptionCommand extends Group {
   }
 
   private static CommandOutput removeApplication(
-      StoreOptions store, Encryption encryption, EncryptedApplication application) {
+      Encryption encryption, EncryptedApplication application) {
     List<String> others = new ArrayList<>(application.overlapping(prefixes(encryption.status())));
     List<String> own = application.keys().ownPrefixes().stream().filter(others::contains).toList();
     others.removeAll(own);
     String rest = String.join(", ", others.stream().map(EncryptionCommand::named).toList());
     if (own.isEmpty()) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          TerminalText.line(
-              "application "
-                  + application.keys().application()
-                  + (others.isEmpty()
-                      ? " is not encrypted"
-                      : " is encrypted only through " + rest)),
+      throw CommandFailure.failed(
+          "application "
+              + application.keys().application()
+              + (others.isEmpty() ? " is not encrypted" : " is encrypted only through " + rest),
           "`holdfast encryption status` lists the prefixes that you can remove.");
     }
     own.forEach(prefix -> encryption.stop(Bytes.utf8(prefix)));
     if (!others.isEmpty()) {
-      store.complain(TerminalText.line("warning: these prefixes stay encrypted: " + rest));
+      throw CommandFailure.failed(
+          "the application's own prefixes are removed, but these stay encrypted: " + rest,
+          "Remove each with holdfast encryption remove PREFIX.");
     }
     return CommandOutput.line(
         "Application " + application.keys().application() + " is no longer selected for encryption",
@@ -216,17 +192,18 @@ public final class EncryptionCommand extends Group {
       })
   int changeKey(@Mixin StoreOptions store) {
     return store.ask(
-        "change",
-        "the encryption key",
+        Action.ofRoot("change", "the encryption key"),
         administration -> {
           String before = administration.encryption().status().keyId();
           administration.encryption().changeKey();
           String id = administration.encryption().status().keyId();
           if (id.equals(before)) {
-            store.complain(
-                "warning: the key was not rotated, because the first key in the key file is"
-                    + " already in use. After `holdfast cluster rotate-key`, copy the folders to all"
-                    + " hosts. Without that folder, add the new key as the first line on every member.");
+            throw CommandFailure.failed(
+                "the key was not rotated, because the first key in the key file, "
+                    + id
+                    + ", is already in use",
+                "After `holdfast cluster rotate-key`, copy the folders to all hosts. Without that"
+                    + " folder, add the new key as the first line on every member.");
           }
           return CommandOutput.line(
               "New values are encrypted with key " + id, Map.of("key_id", id));
@@ -239,8 +216,7 @@ public final class EncryptionCommand extends Group {
       footer = {"", "Examples:", "  holdfast encryption status"})
   int status(@Mixin StoreOptions store) {
     return store.use(
-        "read",
-        "the encryption status",
+        Action.ofRoot("read", "the encryption status"),
         connection -> {
           EncryptionStatus status = Administration.of(connection).encryption().status();
           List<String> prefixes = prefixes(status);
@@ -337,10 +313,7 @@ public final class EncryptionCommand extends Group {
     json.put("written", done.written());
     json.put("skipped", List.copyOf(done.left().keySet()));
     store.print(CommandOutput.line(text + done.written() + " values written again", json));
-    done.left()
-        .forEach(
-            (key, reason) ->
-                store.complain(TerminalText.line(key + " was not rewritten: " + reason)));
+    done.left().forEach((key, reason) -> store.complain(key + " was not rewritten: " + reason));
     return done.left().isEmpty() ? 0 : ExitCodes.FAILED;
   }
 

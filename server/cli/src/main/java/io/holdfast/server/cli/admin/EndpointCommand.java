@@ -1,19 +1,18 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.HistoryHash;
 import io.holdfast.driver.admin.Maintenance;
 import io.holdfast.driver.admin.MemberStatus;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.server.cli.Table;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.Denial;
 import io.holdfast.server.cli.access.ExitCodes;
-import java.util.ArrayList;
+import io.holdfast.server.cli.text.Table;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,7 +25,6 @@ import picocli.CommandLine.Option;
 /** {@code holdfast endpoint}: checks the health, status and data hash of individual members. */
 @Command(
     name = "endpoint",
-    mixinStandardHelpOptions = true,
     description = "Check the health, status and data hash of members.",
     footer = {
       "",
@@ -58,6 +56,10 @@ public final class EndpointCommand extends Group {
               : " is unhealthy: " + wrong);
     }
 
+    List<String> row() {
+      return List.of(endpoint, Boolean.toString(isWell()), took(), wrong);
+    }
+
     String took() {
       return String.format(Locale.ROOT, "%.3fms", millis);
     }
@@ -76,7 +78,7 @@ public final class EndpointCommand extends Group {
       name = "status",
       description = "Show each member's ID, version, database size, Raft state and errors.",
       footer = {"", "Examples:", "  holdfast endpoint status --cluster -w table"})
-  int status(
+  public int status(
       @Mixin StoreOptions store,
       @Option(names = CLUSTER, description = CLUSTER_HELP) boolean cluster) {
     return store.askEach(
@@ -166,13 +168,10 @@ public final class EndpointCommand extends Group {
       @Mixin StoreOptions store,
       @Option(names = CLUSTER, description = CLUSTER_HELP) boolean cluster) {
     Access access = store.access();
-    List<String> endpoints = new ArrayList<>();
-    access.use(
-        Action.ofUser("list", "the members"),
-        connection -> {
-          endpoints.addAll(StoreOptions.endpoints(connection, cluster));
-          return 0;
-        });
+    List<String> endpoints =
+        access.use(
+            Action.ofUser("list", "the members"),
+            connection -> StoreOptions.endpoints(connection, cluster));
     List<Health> found = endpoints.stream().map(endpoint -> health(access, endpoint)).toList();
     store.print(
         new CommandOutput(
@@ -181,30 +180,15 @@ public final class EndpointCommand extends Group {
             Optional.of(
                 new Table(
                     List.of("ENDPOINT", "HEALTH", "TOOK", "ERROR"),
-                    found.stream()
-                        .map(
-                            one ->
-                                List.of(
-                                    one.endpoint(),
-                                    Boolean.toString(one.isWell()),
-                                    one.took(),
-                                    one.wrong()))
-                        .toList()))));
+                    found.stream().map(Health::row).toList()))));
     return found.stream().allMatch(Health::isWell) ? 0 : ExitCodes.FAILED;
   }
 
   private static Health health(Access access, String endpoint) {
-    Health[] found = new Health[1];
     try {
-      access
+      return access
           .toOne(endpoint)
-          .use(
-              Action.ofUser("read", "through " + endpoint),
-              member -> {
-                found[0] = health(member, endpoint);
-                return 0;
-              });
-      return found[0];
+          .use(Action.ofUser("read", "through " + endpoint), member -> health(member, endpoint));
     } catch (CommandFailure unusable) {
       return new Health(endpoint, 0, unusable.getMessage());
     }
@@ -227,15 +211,9 @@ public final class EndpointCommand extends Group {
   }
 
   private static void readWithQuorum(Connection member) {
-    try {
-      member.get("health");
-    } catch (HoldfastException refused) {
-      // "Permission denied" counts as healthy, because the member needed a quorum for that response
-      // too.
-      if (refused.errorState() != ErrorState.PERMISSION_DENIED) {
-        throw refused;
-      }
-    }
+    // "Permission denied" counts as healthy, because the member needed a quorum for that response
+    // too.
+    Denial.toEmpty(() -> member.get("health"));
   }
 
   @Command(

@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -77,6 +76,6 @@ record ExtendedRole(Role role, RoleExtension extension) {
       json.put("privileges", privileges());
       json.put("for_guests", extension.forGuests());
     }
-    return new CommandOutput(text(), json, Optional.empty());
+    return new CommandOutput(text(), json);
   }
 }

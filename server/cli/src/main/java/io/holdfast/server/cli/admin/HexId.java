@@ -1,7 +1,6 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.util.Locale;
 
 /** Formats and parses the hexadecimal IDs of members and leases. */
@@ -20,8 +19,7 @@ final class HexId {
       return Long.parseUnsignedLong(
           digits.startsWith("0x") ? digits.substring(2) : digits, HEXADECIMAL);
     } catch (NumberFormatException notHex) {
-      throw new CommandFailure(
-          ExitCodes.USAGE,
+      throw CommandFailure.usage(
           "\"" + given + "\" is not a valid ID",
           "Specify the ID in hexadecimal, as `member list` or `lease list` prints it.");
     }

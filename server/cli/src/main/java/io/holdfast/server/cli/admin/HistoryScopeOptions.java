@@ -1,9 +1,11 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.admin.History;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.ProfileLayers;
+import io.holdfast.server.cli.plan.LayerPrefix;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -15,19 +17,14 @@ final class HistoryScopeOptions {
   @Option(names = "--profile", paramLabel = "name", description = "Only what this profile reads.")
   private String profile;
 
-  @Option(
-      names = "--prefix",
-      paramLabel = "prefix",
-      defaultValue = Layer.DEFAULT_ROOT,
-      description = "What the layers start with (default: ${DEFAULT-VALUE}).")
-  private String prefix;
+  @Mixin private LayerPrefix prefix;
 
   @Option(names = "--reveal", description = "Print the values of secrets.")
   private boolean reveal;
 
   History.Scope scope() {
     return new History.Scope(
-        ProfileLayers.asFolder(prefix),
+        ProfileLayers.asFolder(prefix.text()),
         application,
         Optional.ofNullable(profile).filter(name -> !name.isEmpty()));
   }

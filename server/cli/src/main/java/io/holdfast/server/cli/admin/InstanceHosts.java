@@ -3,9 +3,7 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollout.Health;
 import io.holdfast.driver.rollout.Rollout.Instance;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -29,7 +27,7 @@ final class InstanceHosts {
     String host = of(instance);
     // An instance reports localhost if it does not know its host.
     if (!PLAIN.matcher(host).matches() || host.equalsIgnoreCase("localhost")) {
-      throw refusal(
+      throw CommandFailure.failed(
           "the instance \"" + instance.name() + "\" does not report a plain host name of its own",
           "Set its holdfast.config.instance to the name of its pod or machine.");
     }
@@ -47,7 +45,7 @@ final class InstanceHosts {
   }
 
   static CommandFailure shared(Instance instance) {
-    return refusal(
+    return CommandFailure.failed(
         "several instances report the host "
             + of(instance)
             + ", so they cannot be restarted one at a time",
@@ -60,18 +58,13 @@ final class InstanceHosts {
     return rollout.instances().stream().filter(one -> one.health() != Health.INELIGIBLE).toList();
   }
 
-  /** Fails unless the rollout's status lists every instance, and has an ID for each running one. */
+  /** Fails unless the rollout's status lists every instance. */
   static void checkComplete(Rollout rollout) {
     if (rollout.instanceCount() > rollout.instances().size()) {
-      throw refusal(
+      throw CommandFailure.failed(
           "--restart-with cannot track %d instances: a status lists only %d"
               .formatted(rollout.instanceCount(), rollout.instances().size()),
           BY_HAND);
-    }
-    if (running(rollout).stream().anyMatch(one -> one.id().isEmpty())) {
-      throw refusal(
-          "this store does not support --restart-with",
-          "Upgrade all members to this release of Holdfast.");
     }
   }
 
@@ -82,9 +75,9 @@ final class InstanceHosts {
   static void check(Rollout draft) {
     checkComplete(draft);
     if (running(draft).isEmpty()) {
-      throw refusal(
+      throw CommandFailure.failed(
           "there is no instance to restart: none that you may see reports a changed layer",
-          "Start the application with holdfast.config.report=true, and use an editor's role.");
+          "Start the application outside dev mode, and use an editor's role.");
     }
     for (Instance instance : running(draft)) {
       checked(instance);
@@ -92,9 +85,5 @@ final class InstanceHosts {
         throw shared(instance);
       }
     }
-  }
-
-  private static CommandFailure refusal(String message, String remedy) {
-    return new CommandFailure(ExitCodes.FAILED, TerminalText.line(message), remedy);
   }
 }

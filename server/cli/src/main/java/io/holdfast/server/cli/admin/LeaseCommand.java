@@ -2,14 +2,13 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Lease;
-import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.LeaseStatus;
-import io.holdfast.driver.admin.Leases;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,7 +18,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast lease}: manages leases, which give keys a shared time to live. */
 @Command(
     name = "lease",
-    mixinStandardHelpOptions = true,
     description = "Manage leases.",
     footer = {
       "",
@@ -38,17 +36,15 @@ public final class LeaseCommand extends Group {
       description = "List all leases.",
       footer = {"", "Examples:", "  holdfast lease list"})
   int list(@Mixin StoreOptions store) {
-    return store.askAsAnyUser(
-        "list",
-        "the leases",
+    return store.ask(
+        Action.ofUser("list", "the leases"),
         administration -> {
           List<Long> ids = administration.leases().list();
           String lines =
               ids.stream().map(id -> HexId.text(id) + "\n").collect(Collectors.joining());
           return new CommandOutput(
               "found " + ids.size() + " leases\n" + lines,
-              Map.of("leases", ids.stream().map(id -> Map.of("id", id)).toList()),
-              Optional.empty());
+              Map.of("leases", ids.stream().map(id -> Map.of("id", id)).toList()));
         });
   }
 
@@ -65,9 +61,8 @@ public final class LeaseCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "SECONDS", description = "The time to live (TTL), in seconds.")
           long seconds) {
-    return store.useAsAnyUser(
-        "grant",
-        "a lease",
+    return store.use(
+        Action.ofUser("grant", "a lease"),
         connection -> {
           Lease lease = connection.lease(Duration.ofSeconds(seconds), (reason, deadline) -> {});
           lease.abandon();
@@ -102,8 +97,13 @@ public final class LeaseCommand extends Group {
   int revoke(
       @Mixin StoreOptions store, @Parameters(paramLabel = ID, description = ID_HELP) String given) {
     long id = HexId.of(given);
-    return lease(store, id)
-        .change("revoke", Leases::revoke, "lease " + HexId.text(id) + " revoked");
+    String lease = "lease " + HexId.text(id);
+    return store.ask(
+        Action.ofRoot("revoke", lease),
+        all -> {
+          all.leases().revoke(id);
+          return CommandOutput.line(lease + " revoked", Map.of("id", id));
+        });
   }
 
   @Command(
@@ -121,16 +121,13 @@ public final class LeaseCommand extends Group {
       @Parameters(paramLabel = ID, description = ID_HELP) String given,
       @Option(names = "--keys", description = "Also list the attached keys.") boolean keys) {
     long id = HexId.of(given);
-    return lease(store, id)
-        .show(
-            keys ? Leases::getWithKeys : Leases::get,
-            "lease " + HexId.text(id) + " already expired",
-            (administration, found) -> answer(found, keys));
-  }
-
-  private static Subject<Leases, Long> lease(StoreOptions store, long id) {
-    return new Subject<>(
-        store, "lease " + HexId.text(id), Administration::leases, id, Map.of("id", id));
+    String lease = "lease " + HexId.text(id);
+    return store.ask(
+        Action.ofRoot("read", lease),
+        all ->
+            (keys ? all.leases().getWithKeys(id) : all.leases().get(id))
+                .map(found -> answer(found, keys))
+                .orElseThrow(() -> CommandFailure.failed(lease + " already expired", "")));
   }
 
   private static CommandOutput answer(LeaseStatus found, boolean keys) {
@@ -147,7 +144,7 @@ public final class LeaseCommand extends Group {
     if (keys) {
       json.put("keys", found.keys());
     }
-    return CommandOutput.line(
+    return new CommandOutput(
         "lease "
             + HexId.text(found.id())
             + " granted with TTL("
@@ -155,7 +152,7 @@ public final class LeaseCommand extends Group {
             + "s), remaining("
             + found.remaining().toSeconds()
             + "s)"
-            + (keys ? ", attached keys(" + attached + ")" : ""),
+            + (keys ? ", attached keys(" + attached + ")\n" : "\n"),
         json);
   }
 }

@@ -5,7 +5,6 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Leases;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -55,9 +54,7 @@ record LeaseRenewal(StoreOptions store, long id) {
         leases
             .renew(id)
             .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCodes.FAILED, "lease " + HexId.text(id) + " expired or revoked", ""));
+                () -> CommandFailure.failed("lease " + HexId.text(id) + " expired or revoked", ""));
     store.print(
         CommandOutput.line(
             "lease " + HexId.text(id) + " keepalived with TTL(" + ttl.toSeconds() + ")",

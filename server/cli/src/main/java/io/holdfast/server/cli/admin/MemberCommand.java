@@ -9,13 +9,11 @@ import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.ReadOnlyAddition;
 import io.holdfast.server.reserved.ReadOnlyIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +25,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast member}: manages cluster membership. */
 @Command(
     name = "member",
-    mixinStandardHelpOptions = true,
     description = "Manage cluster membership.",
     footer = {
       "",
@@ -45,10 +42,9 @@ public final class MemberCommand extends Group {
       name = "list",
       description = "List the members: ID, status, name, peer URLs, client URLs, is learner.",
       footer = {"", "Examples:", "  holdfast member list -w table"})
-  int list(@Mixin StoreOptions store) {
-    return store.askAsAnyUser(
-        "list",
-        "the members",
+  public int list(@Mixin StoreOptions store) {
+    return store.ask(
+        Action.ofUser("list", "the members"),
         administration -> {
           List<Member> members = administration.members().list();
           return CommandOutput.rows(
@@ -119,8 +115,7 @@ public final class MemberCommand extends Group {
               description =
                   "Add it as a read-only member, which serves reads and watches and never votes.")
           boolean readOnly) {
-    Access access = store.access();
-    return access.use(
+    return store.use(
         Action.ofRoot("add", "member " + name),
         connection -> {
           // Read these first: after the addition, the cluster may have no quorum until the new
@@ -130,10 +125,9 @@ public final class MemberCommand extends Group {
           long clusterId = StoreOptions.anyStatus(connection).clusterId();
           Member added =
               readOnly
-                  ? addReadOnly(access, connection, peerUrls)
+                  ? addReadOnly(store.access(), connection, peerUrls)
                   : learner ? members.addLearner(peerUrls) : members.add(peerUrls);
-          store.print(added(name, added, others, clusterId));
-          return 0;
+          return added(name, added, others, clusterId);
         });
   }
 
@@ -142,10 +136,9 @@ public final class MemberCommand extends Group {
     Member added = ReadOnlyAddition.add(access.toOne(voter), peerUrls);
     if (!ReadOnlyIds.includes(added.id())) {
       Administration.of(store).members().remove(added.id());
-      throw new CommandFailure(
-          ExitCodes.FAILED,
+      throw CommandFailure.failed(
           voter + " does not support read-only members; the learner that it added was removed",
-          "Upgrade all members first.");
+          "Only Holdfast has them. On etcd, use --learner.");
     }
     return added;
   }
@@ -162,8 +155,7 @@ public final class MemberCommand extends Group {
         reasons.add(failed.getMessage());
       }
     }
-    throw new CommandFailure(
-        ExitCodes.FAILED, String.join("; ", reasons), "Add a voting member to --endpoints.");
+    throw CommandFailure.failed(String.join("; ", reasons), "Add a voting member to --endpoints.");
   }
 
   private static CommandOutput added(
@@ -188,8 +180,7 @@ public final class MemberCommand extends Group {
     return new CommandOutput(
         text,
         JsonText.object(
-            "member", json(added), "members", all.stream().map(MemberCommand::json).toList()),
-        Optional.empty());
+            "member", json(added), "members", all.stream().map(MemberCommand::json).toList()));
   }
 
   private static Stream<String> named(String name, Member member) {
@@ -244,8 +235,7 @@ public final class MemberCommand extends Group {
       BiConsumer<Members, Long> change) {
     long id = HexId.of(given);
     return store.use(
-        verb,
-        "member " + HexId.text(id),
+        Action.ofRoot(verb, "member " + HexId.text(id)),
         connection -> {
           long clusterId = StoreOptions.anyStatus(connection).clusterId();
           change.accept(Administration.of(connection).members(), id);

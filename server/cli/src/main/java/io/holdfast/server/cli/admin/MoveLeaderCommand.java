@@ -2,6 +2,7 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.server.cli.access.Action;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,8 +32,7 @@ public final class MoveLeaderCommand implements Callable<Integer> {
   public Integer call() {
     long id = HexId.of(given);
     return store.use(
-        "transfer",
-        "leadership to member " + HexId.text(id),
+        Action.ofRoot("transfer", "leadership to member " + HexId.text(id)),
         connection -> {
           long before = StoreOptions.anyStatus(connection).leaderId();
           Administration.of(connection).members().moveLeader(id);

@@ -2,8 +2,8 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.server.cli.TerminalText;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,21 +18,33 @@ final class ReportPoller {
   private ReportPoller() {}
 
   /**
-   * Polls a completed rollout until all instances have reported the new values, or the timeout
-   * passes. Returns its last status, which shows whether instances need a restart.
+   * The end of a wait.
+   *
+   * @param rollout its last status, which shows whether instances need a restart
+   * @param problems says which instances have not confirmed the values, and which values have not
+   *     taken effect
    */
-  static Rollout await(StoreOptions store, Rollouts all, Rollout done) {
+  record Result(Rollout rollout, List<String> problems) {}
+
+  /**
+   * Polls a completed rollout until all instances have reported the new values, or the timeout
+   * passes.
+   */
+  static Result await(StoreOptions store, Rollouts all, Rollout done) {
     RolloutPoller poller = new RolloutPoller(store, all, done);
     long startNanos = poller.nanoTime();
     Rollout rollout = done;
     boolean announced = false;
+    List<String> problems = new ArrayList<>();
     while (true) {
       Rollout before = rollout;
       rollout = poller.next();
-      departures(before, rollout).ifPresent(text -> store.complain("warning: " + text));
+      departures(before, rollout).ifPresent(problems::add);
       long waitedNanos = poller.nanoTime() - startNanos;
       if (rollout.findings().unconfirmed() == 0 || waitedNanos >= TIMEOUT.toNanos()) {
-        return rollout;
+        unconfirmed(rollout).ifPresent(problems::add);
+        problems.addAll(rollout.status().problems());
+        return new Result(rollout, problems);
       }
       if (!announced && waitedNanos > SILENT_WAIT.toNanos()) {
         announced = true;
@@ -43,14 +55,13 @@ final class ReportPoller {
   }
 
   /** Says how many instances have not reported by the end of the wait; empty if all have. */
-  static Optional<String> unconfirmed(Rollout done) {
+  private static Optional<String> unconfirmed(Rollout done) {
     return Optional.of(done.findings().unconfirmed())
         .filter(count -> count > 0)
         .map(
             count ->
-                "%s has stored its values, but %s not applied them within %d s"
+                "%s not applied them within %d s"
                     .formatted(
-                        done.name(),
                         count == 1 ? "1 instance has" : count + " instances have",
                         TIMEOUT.toSeconds()));
   }
@@ -77,8 +88,7 @@ final class ReportPoller {
     int count = Math.max(names.size(), before.instanceCount() - after.instanceCount());
     String counted = count == 1 ? "1 instance" : count + " instances";
     return Optional.of(
-        TerminalText.line(
-            (names.size() == count ? String.join(", ", names) : counted)
-                + " stopped reporting, and may still run with the earlier values"));
+        (names.size() == count ? String.join(", ", names) : counted)
+            + " stopped reporting, and may still run with the earlier values");
   }
 }

@@ -1,17 +1,13 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
 import java.time.Duration;
 import java.util.Map;
@@ -87,24 +83,11 @@ final class RestartCommand implements Callable<Integer> {
 
   private int restart(Connection connection, String layer, Duration timeout) {
     Rollouts all = Administration.of(connection).rollouts();
-    Optional<Rollout> restart;
-    try {
-      restart = all.restart(layer, timeout, allowDowntime);
-    } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
-        throw failed;
-      }
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          "nothing was restarted: this store does not support rollout restart",
-          "Upgrade all members to this release of Holdfast.");
-    }
+    Optional<Rollout> restart = all.restart(layer, timeout, allowDowntime);
     if (restart.isPresent()) {
-      return RolloutCommand.published(store, all, restart.get(), wait);
+      return RolloutCommand.published(store, connection, restart.get(), wait);
     }
-    store.print(
-        CommandOutput.line(
-            "No instance of " + TerminalText.line(layer) + " waits for a restart.", Map.of()));
+    store.print(CommandOutput.line("No instance of " + layer + " waits for a restart.", Map.of()));
     return 0;
   }
 }

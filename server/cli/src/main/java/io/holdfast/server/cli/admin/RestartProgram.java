@@ -1,8 +1,7 @@
 package io.holdfast.server.cli.admin;
 
-import io.holdfast.server.cli.ShellWords;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.text.ShellWords;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +46,7 @@ record RestartProgram(List<String> words) {
           });
       return exit;
     } catch (IOException unusable) {
-      throw new CommandFailure(ExitCodes.FAILED, unusable.getMessage(), "Check --restart-with.");
+      throw CommandFailure.failed(unusable.getMessage(), "Check --restart-with.");
     }
   }
 }

@@ -4,9 +4,7 @@ import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollout.Health;
 import io.holdfast.driver.rollout.Rollout.Instance;
 import io.holdfast.formats.rollout.RestartOrder;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -100,11 +98,8 @@ final class Restarter {
         String left =
             canaries.values().stream().map(Instance::name).collect(Collectors.joining(", "));
         throw failure.withOutcome(
-            TerminalText.line(
-                RolloutAnswers.summary(rollout)
-                    + (left.isEmpty()
-                        ? "."
-                        : ". Restart these instances yourself: " + left + ".")));
+            RolloutAnswers.summary(rollout)
+                + (left.isEmpty() ? "." : ". Restart these instances yourself: " + left + "."));
       }
     }
     return rollout;
@@ -119,7 +114,7 @@ final class Restarter {
       } else if (InstanceHosts.isShared(rollout, next.get())) {
         awaitAlone(next.get());
       } else if (futileRestarts >= RestartOrder.FUTILE_MAX) {
-        throw failure(
+        throw CommandFailure.failed(
             futileRestarts + " replacements in a row started without the change",
             "Check their logs, and that they match the stage.");
       } else {
@@ -153,7 +148,7 @@ final class Restarter {
         && !runs(rollout, restarting.get())
         && !isReplaced(restarting.get())
         && !hasNewCanary()) {
-      throw failure(
+      throw CommandFailure.failed(
           restarting.get().name() + " has stopped and has no replacement",
           "Start it before you restart any other instance.");
     }
@@ -211,11 +206,8 @@ final class Restarter {
   private void requireStarted() {
     Optional<Instance> late = stillStarting();
     if (late.isPresent()) {
-      throw failure(
-          TerminalText.line(late.get().name())
-              + " is still starting after "
-              + timeout.toSeconds()
-              + " s",
+      throw CommandFailure.failed(
+          late.get().name() + " is still starting after " + timeout.toSeconds() + " s",
           "Check its log, or raise --start-timeout.");
     }
   }
@@ -250,7 +242,7 @@ final class Restarter {
               && rollout.instances().stream().anyMatch(one -> one.health() == Health.PENDING);
       if (!starting && isOverdue(sinceNanos)) {
         requireStarted();
-        throw failure(
+        throw CommandFailure.failed(
             host
                 + (runs(rollout, instance) ? " still runs " : " has no replacement ")
                 + timeout.toSeconds()
@@ -271,7 +263,7 @@ final class Restarter {
     CompletableFuture<Integer> exit = command.apply(host);
     while (!exit.isDone()) {
       if (isOverdue(sinceNanos) && exit.cancel(true)) {
-        throw failure(
+        throw CommandFailure.failed(
             "the restart command for " + host + " was killed after " + timeout.toSeconds() + " s",
             "Check why it hangs, or raise --start-timeout.");
       }
@@ -279,7 +271,7 @@ final class Restarter {
     }
     poll();
     if (exit.join() != 0) {
-      throw failure(
+      throw CommandFailure.failed(
           "the restart command for " + host + " exited with code " + exit.join(),
           "Check --restart-with, and your permission to run it.");
     }
@@ -301,7 +293,8 @@ final class Restarter {
   private void poll() {
     rollout = store.next();
     if (!isSameRun()) {
-      throw failure(first.name() + " was replaced or started again", "See holdfast rollout list.");
+      throw CommandFailure.failed(
+          first.name() + " was replaced or started again", "See holdfast rollout list.");
     }
     List<Instance> running = InstanceHosts.running(rollout);
     if (rollout.state().isActive()) {
@@ -341,9 +334,5 @@ final class Restarter {
 
   private static String id(Instance instance) {
     return instance.id().orElse("");
-  }
-
-  private static CommandFailure failure(String message, String remedy) {
-    return new CommandFailure(ExitCodes.FAILED, message, remedy);
   }
 }

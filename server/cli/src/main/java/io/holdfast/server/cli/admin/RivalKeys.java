@@ -23,28 +23,28 @@ import java.util.stream.Stream;
  * Finds the keys of an application's layers that set the same property, of which the last modified
  * one wins.
  */
-final class RivalKeys {
+public final class RivalKeys {
   /**
    * Keys of one layer that set the same property.
    *
    * @param documents whether they hold documents, such as YAML files, instead of single values
    * @param keys their full names, starting with the key whose value is in effect
    */
-  record Group(boolean documents, List<String> keys) {
+  public record Group(boolean documents, List<String> keys) {
     String remedy() {
       return documents
           ? "the last modified one wins, so set it in only one"
           : "delete " + String.join(" and ", keys.subList(1, keys.size()));
     }
 
-    String note() {
+    public String note() {
       return (documents ? "overlapping documents " : "duplicate keys ")
           + String.join(" and ", keys)
           + ": "
           + remedy();
     }
 
-    Map<String, Object> json() {
+    public Map<String, Object> json() {
       return JsonText.object(
           "kind", documents ? "documents" : "duplicates", "keys", keys, "remedy", remedy());
     }
@@ -58,7 +58,7 @@ final class RivalKeys {
     this.dialect = dialect;
   }
 
-  static RivalKeys read(Connection store, ApplicationProperties found, Dialect dialect) {
+  public static RivalKeys read(Connection store, ApplicationProperties found, Dialect dialect) {
     RivalKeys rivals = new RivalKeys(dialect);
     for (String layer : found.layers()) {
       StoredFolders stored = new StoredFolders();
@@ -89,7 +89,7 @@ final class RivalKeys {
     }
   }
 
-  List<Group> of(String property) {
+  public List<Group> of(String property) {
     String name = ProfileNames.plain(property);
     return Stream.of(dialect.visible(name), dialect.visibleRoot(name))
         .flatMap(one -> byProperty.getOrDefault(one, List.of()).stream())

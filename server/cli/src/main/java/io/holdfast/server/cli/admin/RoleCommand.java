@@ -1,12 +1,14 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.admin.Privilege;
 import io.holdfast.driver.admin.Role;
 import io.holdfast.driver.admin.Roles;
+import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.RangeExtent;
+import io.holdfast.server.cli.plan.LayerPrefix;
 import io.holdfast.server.input.ApplicationGrant;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +26,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast role}: manages roles and their permissions. */
 @Command(
     name = "role",
-    mixinStandardHelpOptions = true,
     description = "Manage roles and their permissions (RBAC).",
     footer = {
       "",
@@ -96,7 +98,7 @@ public final class RoleCommand extends Group {
   int add(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = ROLE, description = ROLE_HELP) String name) {
-    return role(store, name).change("add", Roles::add, "Role " + name + " created");
+    return change(store, "add", name, "Role " + name + " created", roles -> roles.add(name));
   }
 
   @Command(
@@ -106,7 +108,7 @@ public final class RoleCommand extends Group {
   int delete(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = ROLE, description = ROLE_HELP) String name) {
-    return role(store, name).change("delete", Roles::delete, "Role " + name + " deleted");
+    return change(store, "delete", name, "Role " + name + " deleted", roles -> roles.delete(name));
   }
 
   @Command(
@@ -115,8 +117,7 @@ public final class RoleCommand extends Group {
       footer = {"", "Examples:", "  holdfast role list"})
   int list(@Mixin StoreOptions store) {
     return store.ask(
-        "list",
-        "the roles",
+        Action.ofRoot("list", "the roles"),
         administration -> CommandOutput.names("roles", administration.roles().list()));
   }
 
@@ -133,11 +134,13 @@ public final class RoleCommand extends Group {
   int get(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = ROLE, description = ROLE_HELP) String name) {
-    return role(store, name)
-        .show(
-            Roles::get,
-            "no such role: " + name,
-            (administration, role) -> ExtendedRole.of(administration, role).answer());
+    return store.ask(
+        Action.ofRoot("read", "role " + name),
+        all ->
+            all.roles()
+                .get(name)
+                .map(role -> ExtendedRole.of(all, role).answer())
+                .orElseThrow(() -> CommandFailure.failed("no such role: " + name, "")));
   }
 
   @Command(
@@ -159,13 +162,26 @@ public final class RoleCommand extends Group {
           Right right,
       @Parameters(index = "2", paramLabel = KEY, description = KEY_HELP) String key,
       @Parameters(index = "3", arity = "0..1", paramLabel = END, description = END_HELP) String end,
-      @Mixin PermittedKeys meant) {
+      @Mixin RangeExtent meant) {
     KeyRange range = meant.range(key, end);
-    return role(store, name)
-        .change(
-            "change",
-            (roles, role) -> roles.grantPermission(role, new Permission(right.kind, range)),
-            "Role " + name + " updated");
+    return change(
+        store,
+        "change",
+        name,
+        "Role " + name + " updated",
+        roles -> roles.grantPermission(name, added(roles, name, right.kind, range)));
+  }
+
+  /**
+   * The store replaces the permission on a range, which would make a grant of write revoke read.
+   */
+  private static Permission added(Roles roles, String name, Permission.Kind kind, KeyRange range) {
+    boolean hasOther =
+        roles.get(name).stream()
+            .flatMap(role -> role.permissions().stream())
+            .filter(held -> held.range().equals(range))
+            .anyMatch(held -> held.kind() != kind && held.kind() != Permission.Kind.READ_WRITE);
+    return new Permission(hasOther ? Permission.Kind.READ_WRITE : kind, range);
   }
 
   @Command(
@@ -192,7 +208,7 @@ public final class RoleCommand extends Group {
               names = "--as",
               required = true,
               paramLabel = "kind",
-              description = "instance, coordinator, viewer, editor, approver or owner.")
+              description = "instance, coordinator, planner, viewer, editor, approver or owner.")
           String kind,
       @Option(
               names = "--profile",
@@ -200,25 +216,20 @@ public final class RoleCommand extends Group {
               description =
                   "Comma-separated profiles, or * for all layers (default: the base layer).")
           List<String> profiles,
-      @Option(
-              names = "--prefix",
-              paramLabel = "prefix",
-              defaultValue = "config/",
-              description = "What the layers start with (default: ${DEFAULT-VALUE}).")
-          String prefix) {
+      @Mixin LayerPrefix prefix) {
     ApplicationGrant grant;
     try {
       grant =
           new ApplicationGrant(
               ApplicationGrant.Kind.of(kind),
-              prefix,
+              prefix.text(),
               application,
               profiles == null ? List.of() : List.of(String.join(",", profiles).split(",", -1)));
     } catch (IllegalArgumentException invalid) {
       throw CommandFailure.usage(invalid.getMessage(), "Nothing was changed.");
     }
-    return role(store, name)
-        .change("change", (roles, role) -> grant(roles, role, grant), "Role " + name + " updated");
+    return change(
+        store, "change", name, "Role " + name + " updated", roles -> grant(roles, name, grant));
   }
 
   static void grant(Roles roles, String name, ApplicationGrant grant) {
@@ -249,16 +260,17 @@ public final class RoleCommand extends Group {
       @Parameters(index = "0", paramLabel = ROLE, description = ROLE_HELP) String name,
       @Parameters(index = "1", paramLabel = KEY, description = KEY_HELP) String key,
       @Parameters(index = "2", arity = "0..1", paramLabel = END, description = END_HELP) String end,
-      @Mixin PermittedKeys meant) {
+      @Mixin RangeExtent meant) {
     KeyRange range = meant.range(key, end);
     String which =
         (range.isSingle() ? "key " : "range ")
             + Permissions.text(range).replaceFirst(" \\(prefix .*", "");
-    return role(store, name)
-        .change(
-            "change",
-            (roles, role) -> roles.revokePermission(role, range),
-            "Permission of " + which + " is revoked from role " + name);
+    return change(
+        store,
+        "change",
+        name,
+        "Permission of " + which + " is revoked from role " + name,
+        roles -> roles.revokePermission(name, range));
   }
 
   @Command(
@@ -269,11 +281,12 @@ public final class RoleCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(index = "0", paramLabel = ROLE, description = ROLE_HELP) String name,
       @Parameters(index = "1", paramLabel = OTHER, description = OTHER_HELP) String other) {
-    return role(store, name)
-        .change(
-            "change",
-            (roles, role) -> roles.extensions().include(role, other),
-            "Role " + name + " includes " + other);
+    return change(
+        store,
+        "change",
+        name,
+        "Role " + name + " includes " + other,
+        roles -> roles.extensions().include(name, other));
   }
 
   @Command(
@@ -284,11 +297,12 @@ public final class RoleCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(index = "0", paramLabel = ROLE, description = ROLE_HELP) String name,
       @Parameters(index = "1", paramLabel = OTHER, description = OTHER_HELP) String other) {
-    return role(store, name)
-        .change(
-            "change",
-            (roles, role) -> roles.extensions().exclude(role, other),
-            "Role " + name + " does not include " + other + " any longer");
+    return change(
+        store,
+        "change",
+        name,
+        "Role " + name + " does not include " + other + " any longer",
+        roles -> roles.extensions().exclude(name, other));
   }
 
   @Command(
@@ -300,11 +314,12 @@ public final class RoleCommand extends Group {
       @Parameters(index = "0", paramLabel = ROLE, description = ROLE_HELP) String name,
       @Parameters(index = "1..*", arity = "1..*", paramLabel = WORK, description = WORK_HELP)
           List<Work> works) {
-    return role(store, name)
-        .change(
-            "change",
-            (roles, role) -> roles.extensions().grantPrivileges(role, Work.privileges(works)),
-            "Role " + name + " updated");
+    return change(
+        store,
+        "change",
+        name,
+        "Role " + name + " updated",
+        roles -> roles.extensions().grantPrivileges(name, Work.privileges(works)));
   }
 
   @Command(
@@ -316,14 +331,21 @@ public final class RoleCommand extends Group {
       @Parameters(index = "0", paramLabel = ROLE, description = ROLE_HELP) String name,
       @Parameters(index = "1..*", arity = "1..*", paramLabel = WORK, description = WORK_HELP)
           List<Work> works) {
-    return role(store, name)
-        .change(
-            "change",
-            (roles, role) -> roles.extensions().revokePrivileges(role, Work.privileges(works)),
-            "Role " + name + " updated");
+    return change(
+        store,
+        "change",
+        name,
+        "Role " + name + " updated",
+        roles -> roles.extensions().revokePrivileges(name, Work.privileges(works)));
   }
 
-  private static Subject<Roles, String> role(StoreOptions store, String name) {
-    return new Subject<>(store, "role " + name, Administration::roles, name, Map.of("role", name));
+  private static int change(
+      StoreOptions store, String verb, String name, String done, Consumer<Roles> change) {
+    return store.ask(
+        Action.ofRoot(verb, "role " + name),
+        all -> {
+          change.accept(all.roles());
+          return CommandOutput.line(done, Map.of("role", name));
+        });
   }
 }

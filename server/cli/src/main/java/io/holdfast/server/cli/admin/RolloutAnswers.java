@@ -6,12 +6,11 @@ import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Value;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.cli.Table;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.content.LineDifference;
 import io.holdfast.server.cli.plan.PlanJson;
+import io.holdfast.server.cli.text.Table;
+import io.holdfast.server.cli.text.TerminalText;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -19,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Formats drafts and rollouts as text, as tables and as JSON. */
@@ -35,60 +35,9 @@ final class RolloutAnswers {
 
   /** Returns the rollout's status in one line, which changes only when the rollout progresses. */
   static String summary(Rollout rollout) {
-    String reason = rollout.run().flatMap(Rollout.Run::reason).map(text -> ": " + text).orElse("");
-    String text =
-        switch (rollout.state()) {
-          case DRAFT ->
-              "draft"
-                  + rollout.draft().approver().map(user -> ", approved by " + user).orElse("")
-                  + rejection(rollout)
-                      .map(rejected -> ", " + rejected)
-                      .orElse(rollout.draft().needsApproval() ? ", needs approval" : "");
-          case RUNNING, PAUSED -> stage(rollout, rollout.run().orElseThrow());
-          case COMPLETED -> completion(rollout) + reason;
-          case ROLLED_BACK ->
-              "rolled back"
-                  + reason
-                  + (rollout.findings().restarting() ? "; restarting instances" : "")
-                  + rejection(rollout).map(rejected -> "; " + rejected).orElse("");
-        };
-    String deadline = rollout.draft().deadline().map(one -> "; " + DeadlineText.of(one)).orElse("");
-    return TerminalText.line(rollout.name() + ": " + text + deadline);
-  }
-
-  private static String completion(Rollout rollout) {
-    if (rollout.findings().restarting()) {
-      return (rollout.draft().keys() == 0 ? "" : "published, ") + "restarting instances";
-    }
-    int waiting = rollout.findings().awaitingRestart().count();
-    String left =
-        (waiting == 1 ? "1 instance waits" : waiting + " instances wait") + " for a restart";
-    if (hasStoppedRestarts(rollout)) {
-      return (rollout.draft().keys() == 0 ? "stopped" : "published, but stopped")
-          + (waiting == 0 ? "" : ", and " + left);
-    }
-    return waiting == 0 ? "completed" : "completed, but " + left;
-  }
-
-  private static boolean hasStoppedRestarts(Rollout rollout) {
-    return rollout
-        .run()
-        .filter(run -> run.restart() && run.stages().isEmpty())
-        .flatMap(Rollout.Run::reason)
-        .isPresent();
-  }
-
-  /**
-   * Returns the text of the column STATE. For a completed rollout it also says whether instances
-   * must still restart, because the change is not in effect until then.
-   */
-  private static String listedState(Rollout rollout) {
-    if (rollout.state() == Rollout.State.COMPLETED && rollout.findings().restarting()) {
-      return "restarting";
-    }
-    return rollout.findings().awaitingRestart().count() > 0
-        ? "restart-required"
-        : word(rollout.state());
+    String summary = rollout.status().summary();
+    return TerminalText.line(
+        rollout.name() + ": " + (summary.isEmpty() ? word(rollout.state()) : summary));
   }
 
   private static Optional<String> rejection(Rollout rollout) {
@@ -96,25 +45,6 @@ final class RolloutAnswers {
         .draft()
         .rejection()
         .map(one -> "rejected by " + one.user() + ": " + one.message());
-  }
-
-  private static String stage(Rollout rollout, Rollout.Run run) {
-    Rollout.Stage stage = run.stages().get(run.stage());
-    String instances = run.chosen() + (run.chosen() == 1 ? " instance" : " instances");
-    String phase =
-        switch (run.phase()) {
-          case NONE, CHOOSING ->
-              run.restart() ? "waiting for instances to start" : "selecting instances";
-          case DELIVERING -> "delivering to " + instances;
-          case BAKING -> "baking for " + time(stage.bake()) + " on " + instances;
-          case CONFIRMING -> "checking " + instances;
-        };
-    return "stage %d of %d (%s), %s"
-        .formatted(
-            run.stage() + 1,
-            run.stages().size(),
-            stage.selector(),
-            rollout.state() == Rollout.State.PAUSED ? "paused on " + instances : phase);
   }
 
   static CommandOutput brief(Rollout rollout) {
@@ -133,10 +63,19 @@ final class RolloutAnswers {
         text,
         "conflicts",
         rollout.conflicts().stream().map(Bytes::asUtf8).collect(Collectors.joining(", ")));
+    line(text, "actions", String.join(", ", new TreeSet<>(rollout.actions())));
+    if (rollout.events().size() > 1) {
+      text.append('\n')
+          .append(
+              new Table(
+                      List.of("TIME", "EVENT"),
+                      rollout.events().stream().map(RolloutAnswers::row).toList())
+                  .columns());
+    }
     Table table =
         new Table(
             List.of("INSTANCE", "STATE", "LABELS", "FAILURE"),
-            rollout.instances().stream().map(RolloutAnswers::row).toList());
+            rollout.instances().stream().map(one -> row(rollout, one)).toList());
     if (rollout.state() != Rollout.State.COMPLETED && !rollout.instances().isEmpty()) {
       text.append('\n').append(table.columns());
       int more = rollout.instanceCount() - rollout.instances().size();
@@ -170,45 +109,39 @@ final class RolloutAnswers {
     }
   }
 
-  private static List<String> row(Rollout.Instance instance) {
+  private static List<String> row(Rollout.Event event) {
     return List.of(
-        TerminalText.line(instance.name()),
-        word(instance.health()),
-        TerminalText.line(String.join(",", instance.labels())),
-        TerminalText.line(instance.failure().orElse("")));
+        event.time().map(at -> at.truncatedTo(ChronoUnit.SECONDS).toString()).orElse(""),
+        event.text());
   }
 
-  private static String qualifiedName(Rollout one) {
-    return one.name()
-        + "@"
-        + TerminalText.line(
-            ApplicationKeys.of(one.draft().target()).environmentOf(one.draft().layers()));
+  private static List<String> row(Rollout rollout, Rollout.Instance instance) {
+    boolean ended = rollout.run().flatMap(Rollout.Run::ended).isPresent();
+    return List.of(
+        instance.name(),
+        ended ? instance.label() : word(instance.health()),
+        String.join(",", instance.labels()),
+        instance.failure().orElse(""));
   }
 
   static CommandOutput list(List<Rollout> rollouts) {
     Map<String, Long> uses =
         rollouts.stream().collect(Collectors.groupingBy(Rollout::name, Collectors.counting()));
-    Table table =
-        new Table(
-            List.of("NAME", "TARGET", "STATE", "KEYS", "AUTHOR", "APPROVER", "MESSAGE"),
-            rollouts.stream()
-                .map(
-                    one ->
-                        List.of(
-                            uses.get(one.name()) > 1 ? qualifiedName(one) : one.name(),
-                            TerminalText.line(one.draft().target()),
-                            listedState(one)
-                                + one.draft().deadline().map(DeadlineText::mark).orElse(""),
-                            Integer.toString(one.draft().keys()),
-                            TerminalText.line(one.draft().author().orElse("")),
-                            TerminalText.line(
-                                one.draft().approver().or(() -> rejection(one)).orElse("")),
-                            TerminalText.line(one.draft().message())))
-                .toList());
-    return new CommandOutput(
-        rollouts.isEmpty() ? "" : table.columns(),
-        Map.of("rollouts", rollouts.stream().map(RolloutAnswers::json).toList()),
-        Optional.of(table));
+    return CommandOutput.columns(
+        List.of("NAME", "TARGET", "STATE", "KEYS", "AUTHOR", "APPROVER", "MESSAGE"),
+        rollouts.stream()
+            .map(
+                one ->
+                    List.of(
+                        uses.get(one.name()) > 1 ? RolloutCommand.withLayers(one) : one.name(),
+                        one.draft().target(),
+                        one.status().label().replace(", ", ",").replace(' ', '-'),
+                        Integer.toString(one.draft().keys()),
+                        one.draft().author().orElse(""),
+                        one.draft().approver().or(() -> rejection(one)).orElse(""),
+                        one.draft().message()))
+            .toList(),
+        Map.of("rollouts", rollouts.stream().map(RolloutAnswers::json).toList()));
   }
 
   /**
@@ -231,9 +164,9 @@ final class RolloutAnswers {
     text.append(hidden > 0 ? "and " + Changes.keys(hidden) + " that you may not read\n" : "");
     text.append(summary(rollout)).append(" (ID ").append(rollout.draft().id()).append(")\n");
     Map<String, Object> json = json(rollout);
-    json.put("changes", keys.stream().map(RolloutAnswers::json).toList());
+    json.put("changes", keys.stream().map(key -> json(key, secret)).toList());
     plan.ifPresent(one -> json.put("plan", PlanJson.of(one)));
-    return new CommandOutput(text.toString(), json, Optional.empty());
+    return new CommandOutput(text.toString(), json);
   }
 
   /**
@@ -241,22 +174,20 @@ final class RolloutAnswers {
    * has masked them, or if the key's name is in {@code secret}.
    */
   static String difference(KeyDiff key, Set<String> secret) {
-    Optional<Bytes> before = key.before().map(Value::bytes);
-    Optional<Bytes> after = key.after().map(Value::bytes);
-    return key.masked() || secret.contains(key.key().asUtf8())
-        ? LineDifference.masked(before, after)
-        : LineDifference.of(before, after);
+    boolean masked = key.masked() || secret.contains(key.key().asUtf8());
+    return LineDifference.of(key.before().map(Value::bytes), key.after().map(Value::bytes), masked);
   }
 
   private static String type(Optional<Value> value) {
     return value.flatMap(Value::contentType).map(Bytes::asUtf8).orElse("");
   }
 
-  private static Map<String, Object> json(KeyDiff key) {
+  private static Map<String, Object> json(KeyDiff key, Set<String> secret) {
+    boolean masked = key.masked() || secret.contains(key.key().asUtf8());
     Map<String, Object> json =
-        JsonText.object("key", key.key(), "conflict", key.conflict(), "masked", key.masked());
-    key.before().ifPresent(value -> json.put("before", value.bytes()));
-    key.after().ifPresent(value -> json.put("after", value.bytes()));
+        JsonText.object("key", key.key(), "conflict", key.conflict(), "masked", masked);
+    key.before().ifPresent(value -> json.put("before", masked ? Bytes.EMPTY : value.bytes()));
+    key.after().ifPresent(value -> json.put("after", masked ? Bytes.EMPTY : value.bytes()));
     return json;
   }
 
@@ -285,6 +216,33 @@ final class RolloutAnswers {
         .ifPresent(one -> json.put("rejection", one));
     rollout.run().ifPresent(run -> json.put("run", json(run)));
     RolloutFindings.addTo(json, rollout.findings());
+    json.put(
+        "status",
+        JsonText.object(
+            "label",
+            rollout.status().label(),
+            "summary",
+            rollout.status().summary(),
+            "problems",
+            rollout.status().problems()));
+    if (!rollout.events().isEmpty()) {
+      json.put("actions", List.copyOf(new TreeSet<>(rollout.actions())));
+      json.put(
+          "events",
+          rollout.events().stream()
+              .map(
+                  one ->
+                      JsonText.object(
+                          "kind",
+                          one.kind(),
+                          "user",
+                          one.user().orElse(null),
+                          "time",
+                          one.time().orElse(null),
+                          "text",
+                          one.text()))
+              .toList());
+    }
     return json;
   }
 

@@ -7,21 +7,22 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.coordination.CleanupStack;
+import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.RestartAdvice;
 import io.holdfast.server.input.Quantity;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,7 +31,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast rollout}: publishes drafts in stages. */
 @Command(
     name = "rollout",
-    mixinStandardHelpOptions = true,
     subcommands = RestartCommand.class,
     description = "Publish a draft in stages, with automatic rollback.",
     footer = {
@@ -46,7 +46,7 @@ public final class RolloutCommand extends Group {
   private static final String APPROVER_ROLE =
       " (an approver also needs the approval rule's role, such as APPLICATION-approvers)";
   private static final String WAIT =
-      "Print progress until it ends. The exit code is 7 if it is rolled back.";
+      "Print progress until it ends. The exit code is 7 if it is rolled back, and 1 if a value does not take effect.";
 
   @Command(
       name = "start",
@@ -71,7 +71,7 @@ public final class RolloutCommand extends Group {
               paramLabel = "stage,...",
               description =
                   "Counts, percentages or labels (a=b+c=d), each optionally with @ and its own"
-                      + " bake time. Default: publish at once.")
+                      + " bake time. The stages of an approval rule are added. Default: only those, or publish at once.")
           String stages,
       @Option(
               names = "--bake",
@@ -98,23 +98,24 @@ public final class RolloutCommand extends Group {
                 time("--bake", bake == null ? "1m" : bake),
                 time("--report-timeout", timeout)));
     Optional<RestartProgram> program = trial.restartProgram();
-    return use(
+    return onDraft(
         store,
         override,
         "start",
         name,
-        all -> {
+        connection -> {
+          Rollouts all = Administration.of(connection).rollouts();
           if (program.isPresent()) {
-            return startAndRestart(store, all, name, trial, plan, program.get());
+            return startAndRestart(store, connection, name, trial, plan, program.get());
           }
           Rollout started = trial.start(all, name, plan);
-          if (stages == null) {
-            return published(store, all, started, wait);
+          if (!started.state().isActive()) {
+            return published(store, connection, started, wait);
           }
           if (wait) {
-            return await(store, all, started);
+            return await(store, connection, started);
           }
-          show(store, plan.restart() ? all.get(withId(started)).orElse(started) : started);
+          show(store, plan.restart() ? all.get(Plans.withId(started)).orElse(started) : started);
           return 0;
         });
   }
@@ -123,17 +124,18 @@ public final class RolloutCommand extends Group {
    * Prints the result of a rollout that was published at once, without stages. With {@code wait},
    * first waits until the instances have restarted or have reported the new values.
    */
-  static int published(StoreOptions store, Rollouts all, Rollout done, boolean wait) {
-    if (!restartsWithoutStages(done)) {
+  static int published(StoreOptions store, Connection connection, Rollout done, boolean wait) {
+    Rollouts all = Administration.of(connection).rollouts();
+    Rollout current = done;
+    if (restartsWithoutStages(done)) {
+      current = all.get(Plans.withId(done)).orElse(done);
+    } else {
       RestartAdvice.afterRollout(all, done).ifPresent(store::complain);
-      Rollout reported = wait ? ReportPoller.await(store, all, done) : done;
-      show(store, reported);
-      ReportPoller.unconfirmed(reported).ifPresent(text -> store.complain("warning: " + text));
-      return 0;
     }
-    Rollout current = all.get(withId(done)).orElse(done);
     if (wait) {
-      return await(store, all, current);
+      return restartsWithoutStages(done)
+          ? await(store, connection, current)
+          : confirm(store, connection, done);
     }
     show(store, current);
     return 0;
@@ -159,11 +161,12 @@ public final class RolloutCommand extends Group {
 
   private static int startAndRestart(
       StoreOptions store,
-      Rollouts all,
+      Connection connection,
       String name,
       TrialOptions trial,
       Plan plan,
       RestartProgram program) {
+    Rollouts all = Administration.of(connection).rollouts();
     try {
       InstanceHosts.check(find(all, name));
     } catch (CommandFailure refused) {
@@ -178,7 +181,7 @@ public final class RolloutCommand extends Group {
             store::complain);
     String notice =
         "interrupted: no more instances are restarted. Restart those that holdfast rollout status "
-            + TerminalText.line(name)
+            + name
             + " names, or abort the rollout.";
     AtomicBoolean ended = new AtomicBoolean();
     try (CleanupStack atExit = new CleanupStack()) {
@@ -189,42 +192,52 @@ public final class RolloutCommand extends Group {
             }
           });
       try {
-        return result(store, started, restarter.run());
+        return result(store, connection, started, restarter.run());
       } finally {
         ended.set(true);
       }
     }
   }
 
-  private static int await(StoreOptions store, Rollouts all, Rollout first) {
-    RolloutPoller poller = new RolloutPoller(store, all, first);
+  private static int await(StoreOptions store, Connection connection, Rollout first) {
+    RolloutPoller poller =
+        new RolloutPoller(store, Administration.of(connection).rollouts(), first);
     Rollout rollout = first;
     while (RolloutFindings.isUnfinished(rollout)) {
       rollout = poller.next();
     }
-    // The keys are written after the last stage, and the instances report that a moment later.
-    if (first.state().isActive() && rollout.findings().unconfirmed() > 0) {
-      rollout = ReportPoller.await(store, all, rollout);
-    }
-    return result(store, first, rollout);
+    return result(store, connection, first, rollout);
   }
 
-  private static int result(StoreOptions store, Rollout first, Rollout rollout) {
+  private static int result(
+      StoreOptions store, Connection connection, Rollout first, Rollout rollout) {
     // Check that this is still the same draft. Compare only the start of its ID, because the store
     // appends a suffix if other writes have changed the effect that the draft would have.
     if (rollout.state() == Rollout.State.DRAFT
         || !rollout.draft().id().startsWith(first.draft().id())) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          first.name() + " has not been started, or was replaced",
-          "See holdfast rollout list.");
+      throw CommandFailure.failed(
+          first.name() + " has not been started, or was replaced", "See holdfast rollout list.");
+    }
+    if (rollout.state() == Rollout.State.COMPLETED && !restartsWithoutStages(rollout)) {
+      return confirm(store, connection, rollout);
     }
     show(store, rollout);
     if (restartsWithoutStages(rollout)) {
       boolean stopped = rollout.run().flatMap(Rollout.Run::reason).isPresent();
       return stopped || rollout.findings().awaitingRestart().count() > 0 ? ExitCodes.FAILED : 0;
     }
-    return rollout.state() == Rollout.State.COMPLETED ? 0 : ExitCodes.ROLLED_BACK;
+    return ExitCodes.ROLLED_BACK;
+  }
+
+  /** Waits for the instances' reports on a completed rollout, and fails unless it is in effect. */
+  private static int confirm(StoreOptions store, Connection connection, Rollout done) {
+    ReportPoller.Result reported =
+        ReportPoller.await(store, Administration.of(connection).rollouts(), done);
+    show(store, reported.rollout());
+    List<String> problems = new ArrayList<>(reported.problems());
+    problems.addAll(RolloutOutcome.problemsOf(connection, reported.rollout()));
+    RolloutOutcome.requireNone(done, problems);
+    return 0;
   }
 
   @Command(
@@ -235,15 +248,14 @@ public final class RolloutCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "NAME", description = NAME) String name,
       @Option(names = "--wait", description = WAIT) boolean wait) {
-    return use(
+    return onDraft(
         store,
-        new OverrideOption(),
         "read",
         name,
-        all -> {
-          Rollout rollout = find(all, name);
+        connection -> {
+          Rollout rollout = find(Administration.of(connection).rollouts(), name);
           if (wait) {
-            return await(store, all, rollout);
+            return await(store, connection, rollout);
           }
           store.print(RolloutAnswers.status(rollout));
           store.explain(RolloutFindings.table(rollout) + RolloutFindings.remarks(rollout));
@@ -257,9 +269,8 @@ public final class RolloutCommand extends Group {
       footer = {"", "Examples:", "  holdfast rollout list --application shop"})
   int list(@Mixin StoreOptions store, @Mixin ApplicationOptions application) {
     String target = application.target();
-    return store.useAsAnyUser(
-        "list",
-        "the rollouts",
+    return store.use(
+        Action.ofUser("list", "the rollouts"),
         connection -> RolloutAnswers.list(list(store, connection, application, target)));
   }
 
@@ -271,7 +282,7 @@ public final class RolloutCommand extends Group {
       StoreOptions store, Connection connection, ApplicationOptions application, String target) {
     List<Rollout> all = Administration.of(connection).rollouts().listReaching(target);
     if (all.isEmpty()) {
-      application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
+      application.misspelling(connection).ifPresent(store::complain);
     }
     return all;
   }
@@ -302,15 +313,8 @@ public final class RolloutCommand extends Group {
       @Mixin StoreOptions store,
       @Mixin OverrideOption override,
       @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    return use(
-        store,
-        override,
-        "promote",
-        name,
-        all -> {
-          show(store, all.promote(name));
-          return 0;
-        });
+    show(store, change(store, override, "promote", name, all -> all.promote(name)));
+    return 0;
   }
 
   @Command(
@@ -321,21 +325,24 @@ public final class RolloutCommand extends Group {
         "Examples:",
         "  holdfast rollout cancel-deadline debug",
         "",
-        "Under an approval rule, this only asks for it. An approver then runs the same command."
+        "Under an approval rule, this creates the draft keep-NAME, and the exit code is 10. An approver then runs the same command, or approves or rejects that draft."
       })
   int cancelDeadline(
       @Mixin StoreOptions store,
       @Mixin OverrideOption override,
       @Parameters(paramLabel = "NAME", description = NAME) String name) {
-    return use(
-        store,
-        override,
-        "cancel the deadline of",
-        name,
-        all -> {
-          store.print(RolloutAnswers.brief(all.cancelDeadline(name)));
-          return 0;
-        });
+    Rollout rollout =
+        change(store, override, "cancel the deadline of", name, all -> all.cancelDeadline(name));
+    store.print(RolloutAnswers.brief(rollout));
+    if (rollout.draft().deadline().filter(one -> !one.state().equals("cancelled")).isPresent()) {
+      throw new CommandFailure(
+          ExitCodes.AWAITS_APPROVAL,
+          "the deadline stays in effect until its cancellation is approved",
+          "Have an approver run holdfast rollout cancel-deadline "
+              + Plans.withId(rollout)
+              + ". To see who has approved so far, run holdfast rollout list.");
+    }
+    return 0;
   }
 
   @Command(
@@ -352,22 +359,15 @@ public final class RolloutCommand extends Group {
               defaultValue = "",
               description = "Recorded with the rollout.")
           String reason) {
-    return use(
-        store,
-        new OverrideOption(),
-        "abort",
-        name,
-        all -> {
-          Rollout ended = all.abort(name, reason);
-          store.print(RolloutAnswers.brief(ended));
-          if (ended.run().filter(Rollout.Run::restart).isPresent()
-              && !restartsWithoutStages(ended)) {
-            store.explain(
-                "Instances that started with the change keep what they read at startup until they restart;"
-                    + " holdfast rollout status names them.\n");
-          }
-          return 0;
-        });
+    Rollout ended =
+        change(store, new OverrideOption(), "abort", name, all -> all.abort(name, reason));
+    store.print(RolloutAnswers.brief(ended));
+    if (ended.run().filter(Rollout.Run::restart).isPresent() && !restartsWithoutStages(ended)) {
+      store.explain(
+          "Instances that started with the change keep what they read at startup until they restart;"
+              + " holdfast rollout status names them.\n");
+    }
+    return 0;
   }
 
   @Command(
@@ -380,7 +380,7 @@ public final class RolloutCommand extends Group {
         "  holdfast rollout revert more-workers --wait",
         "",
         "This creates the draft revert-NAME and publishes it at once. If that needs approval, the"
-            + " draft remains, and the exit code is 5. If it or the rollout has --restart, the instances"
+            + " draft remains, and the exit code is 10. If it or the rollout has --restart, the instances"
             + " with holdfast.config.restart=exit then restart again, one at a time."
       })
   int revert(
@@ -403,17 +403,18 @@ public final class RolloutCommand extends Group {
       @Option(
               names = "--wait",
               description =
-                  "Wait for the restarts and the instances' reports. The exit code is 1 if an instance has not applied the former values, or needs a restart for any change.")
+                  "Wait for the restarts and the instances' reports. The exit code is 1 if an instance has not applied the former values, or needs a restart for them.")
           boolean wait) {
     if (restart && noRestart) {
       throw CommandFailure.usage("--restart contradicts --no-restart", "Use only one of them.");
     }
-    return use(
+    return onDraft(
         store,
         override,
         "revert",
         name,
-        all -> {
+        connection -> {
+          Rollouts all = Administration.of(connection).rollouts();
           Rollout undo;
           if (restart) {
             undo = all.revertAndRestart(name, force);
@@ -421,107 +422,88 @@ public final class RolloutCommand extends Group {
             undo = noRestart ? all.revertWithoutRestarts(name, force) : all.revert(name, force);
           }
           if (undo.state() == Rollout.State.DRAFT) {
-            String draft = reference(all, undo);
-            throw new CommandFailure(
-                ExitCodes.REFUSED,
-                "nothing is reverted yet: the draft " + undo.name() + " needs approval",
-                "Have someone else run holdfast draft approve "
-                    + draft
-                    + ", then run holdfast rollout start "
-                    + draft
-                    + "; or use --emergency.");
+            throw awaitsApproval("nothing is reverted", undo, "; or use --emergency.");
           }
-          if (restartsWithoutStages(undo)) {
-            return published(store, all, undo, wait);
+          if (!wait || restartsWithoutStages(undo)) {
+            return published(store, connection, undo, wait);
           }
-          if (restart) {
-            store.complain(
-                "warning: no instance is restarted, because that needs all members to be upgraded");
-          }
-          return wait ? awaitReports(store, all, undo) : published(store, all, undo, false);
+          RestartAdvice.afterRollout(all, undo).ifPresent(store::complain);
+          ReportPoller.Result reported = ReportPoller.await(store, all, undo);
+          show(store, reported.rollout());
+          RolloutOutcome.requireNone(undo, reported.problems());
+          return reported.rollout().findings().awaitingRestart().count() > 0 ? ExitCodes.FAILED : 0;
         });
   }
 
-  private static int awaitReports(StoreOptions store, Rollouts all, Rollout done) {
-    Rollout rollout = ReportPoller.await(store, all, done);
-    Optional<String> unconfirmed = ReportPoller.unconfirmed(rollout);
-    if (unconfirmed.isPresent()) {
-      store.explain(RolloutFindings.remarks(rollout));
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          unconfirmed.get(),
-          "See holdfast config show for the state of each instance.");
-    }
-    show(store, rollout);
-    if (rollout.findings().awaitingRestart().count() > 0) {
-      return ExitCodes.FAILED;
-    }
-    RestartAdvice.afterRollout(all, done).ifPresent(store::complain);
-    return 0;
-  }
-
-  static String withId(Rollout rollout) {
-    return rollout.name() + "@" + rollout.draft().id();
+  /** Returns a rollout's name with the layers that it changes, such as {@code pool@shop,prod}. */
+  public static String withLayers(Rollout rollout) {
+    return rollout.name()
+        + "@"
+        + ApplicationKeys.of(rollout.draft().target()).environmentOf(rollout.draft().layers());
   }
 
   /**
-   * Returns {@code NAME@ID}, which selects exactly this rollout, or the plain name if the member
-   * runs an earlier release that accepts only that.
+   * Returns the failure of a command whose change has become a draft that needs approval.
+   *
+   * @param undone what has not happened, such as "not changed"
+   * @param ending follows the command that starts the draft
    */
-  static String reference(Rollouts all, Rollout rollout) {
-    return all.get(withId(rollout)).isPresent() ? withId(rollout) : rollout.name();
+  public static CommandFailure awaitsApproval(String undone, Rollout draft, String ending) {
+    return new CommandFailure(
+        ExitCodes.AWAITS_APPROVAL,
+        undone + " yet: the draft " + draft.name() + " needs approval",
+        "Have someone else run holdfast draft approve %1$s, then run holdfast rollout start %1$s%2$s"
+            .formatted(Plans.withId(draft), ending));
   }
 
   static Rollout find(Rollouts all, String name) {
     return all.get(name)
         .orElseThrow(
             () ->
-                new CommandFailure(
-                    ExitCodes.FAILED,
-                    "there is no draft or rollout " + name,
-                    "See holdfast rollout list."));
+                CommandFailure.failed(
+                    "there is no draft or rollout " + name, "See holdfast rollout list."));
   }
 
   static int ask(
       StoreOptions store, String verb, String name, Function<Rollouts, CommandOutput> work) {
-    return use(
-        store,
-        new OverrideOption(),
-        verb,
-        name,
-        all -> {
-          store.print(work.apply(all));
-          return 0;
-        });
+    store.print(
+        onDraft(
+            store, verb, name, connection -> work.apply(Administration.of(connection).rollouts())));
+    return 0;
   }
 
-  private static int use(
+  private static Rollout change(
       StoreOptions store,
       OverrideOption override,
       String verb,
       String name,
-      ToIntFunction<Rollouts> work) {
+      Function<Rollouts, Rollout> work) {
     return onDraft(
-        store.access(),
+        store,
         override,
         verb,
         name,
-        connection -> work.applyAsInt(Administration.of(connection).rollouts()));
+        connection -> work.apply(Administration.of(connection).rollouts()));
+  }
+
+  static <T> T onDraft(StoreOptions store, String verb, String name, Function<Connection, T> work) {
+    return onDraft(store, new OverrideOption(), verb, name, work);
   }
 
   /**
-   * Runs {@code work} on the draft or rollout {@code name}, and returns its exit code. If
-   * permission is denied, the error names the layers on which the user needs a permission.
+   * Runs {@code work} on the draft or rollout {@code name}, and returns its result. If permission
+   * is denied, the error names the layers on which the user needs a permission.
    *
    * @param verb what the command does, for error messages. "read" asks for the read permission, and
    *     any other verb for readwrite.
    */
-  static int onDraft(
-      Access access,
+  private static <T> T onDraft(
+      StoreOptions store,
       OverrideOption override,
       String verb,
       String name,
-      ToIntFunction<Connection> work) {
+      Function<Connection, T> work) {
+    Access access = store.access();
     String grant = verb.equals("read") ? "--prefix read " : "--prefix readwrite ";
     String role = verb.equals("approve") || verb.equals("reject") ? APPROVER_ROLE : "";
     return access.use(
@@ -529,7 +511,7 @@ public final class RolloutCommand extends Group {
         override,
         connection -> {
           try {
-            return work.applyAsInt(connection);
+            return work.apply(connection);
           } catch (HoldfastException failure) {
             if (failure.errorState() != ErrorState.PERMISSION_DENIED) {
               throw failure;
@@ -545,7 +527,7 @@ public final class RolloutCommand extends Group {
       return Administration.of(store)
           .rollouts()
           .get(name)
-          .map(one -> one.draft().layers().stream().map(TerminalText::line).toList())
+          .map(one -> one.draft().layers())
           .orElse(List.of(UNKNOWN_LAYER));
     } catch (HoldfastException notVisible) {
       return List.of(UNKNOWN_LAYER);

@@ -2,13 +2,12 @@ package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.server.cli.Table;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.plan.RestartAdvice;
+import io.holdfast.server.cli.text.Table;
+import io.holdfast.server.cli.text.TerminalText;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Formats a rollout's evidence (whether instances have applied each changed property) and what the
@@ -36,11 +35,7 @@ final class RolloutFindings {
   static String table(Rollout rollout) {
     List<List<String>> rows =
         rollout.findings().evidence().stream()
-            .map(
-                one ->
-                    Stream.of(one.property(), one.state(), listed(one.instances()), one.detail())
-                        .map(TerminalText::line)
-                        .toList())
+            .map(one -> List.of(one.property(), one.state(), listed(one.instances()), one.detail()))
             .toList();
     return rows.isEmpty()
         ? ""
@@ -82,44 +77,20 @@ final class RolloutFindings {
         .orElse("");
   }
 
-  /**
-   * Returns lines that say what the rollout waits for, which properties are unread, and which
-   * instances need a restart.
-   */
+  /** Returns the store's remarks, and the command that restarts the instances that wait for it. */
   static String remarks(Rollout rollout) {
     Rollout.Findings found = rollout.findings();
-    // Do not list the properties that no instance has read if a rollback ended the stage early,
-    // because the instances may not have had time to read them.
-    boolean cutShort =
-        rollout.state() == Rollout.State.ROLLED_BACK
-            && rollout.run().filter(Rollout.Run::requireTried).isEmpty();
-    return waiting(rollout)
-        + found.revertedBy().map(name -> line("Reverted by the rollout " + name + ".")).orElse("")
-        + remark(
-            rollout.state().isActive()
-                ? "Properties that no instance has read so far"
-                : "Properties that no instance has read, and that were not applied",
-            cutShort ? Rollout.Names.NONE : found.unread())
-        + remark(
-            "Instances without evidence, because their ConfigSource is of an earlier release",
-            found.withoutEvidence())
-        + remark(
-            !rollout.state().isActive() && isUnfinished(rollout)
-                ? "Instances that still run with what they read from the draft at startup"
-                : "Restart these instances, which still run with what they read from the draft at startup",
-            found.stillRunning())
-        + (found.unconfirmed() == 0
-            ? ""
-            : line(
-                "Instances that have not reported the stored values yet: " + found.unconfirmed()))
-        + remark("Instances that wait for a restart", found.awaitingRestart())
+    return rollout.status().remarks().stream()
+            .map(RolloutFindings::line)
+            .collect(Collectors.joining())
         + (found.awaitingRestart().count() == 0 || found.restarting()
             ? ""
-            : line("Restart them yourself, or with " + RestartAdvice.command(rollout) + "."));
-  }
-
-  private static String remark(String label, Rollout.Names some) {
-    return some.count() == 0 ? "" : line(label + ": " + listed(some));
+            : line(
+                "Restart them yourself"
+                    + (rollout.actions().contains("restart")
+                        ? ", or with " + RestartAdvice.command(rollout)
+                        : "")
+                    + "."));
   }
 
   private static String line(String text) {

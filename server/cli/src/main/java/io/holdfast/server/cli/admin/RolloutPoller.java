@@ -4,6 +4,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.server.cli.plan.Plans;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
@@ -38,8 +39,7 @@ final class RolloutPoller implements Restarter.Store {
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       try {
         Rollout rollout =
-            all.get(RolloutCommand.withId(first))
-                .orElseGet(() -> RolloutCommand.find(all, first.name()));
+            all.get(Plans.withId(first)).orElseGet(() -> RolloutCommand.find(all, first.name()));
         print(rollout);
         return rollout;
       } catch (HoldfastException failed) {
@@ -48,7 +48,7 @@ final class RolloutPoller implements Restarter.Store {
             || nanoTime() - askedNanos > (signIn ? RENEWAL_MAX : OUTAGE_MAX).toNanos()) {
           store.complain(
               "stopped waiting, but the rollout continues; follow it with holdfast rollout status --wait "
-                  + RolloutCommand.withId(first));
+                  + Plans.withId(first));
           throw failed;
         }
       }
@@ -58,7 +58,7 @@ final class RolloutPoller implements Restarter.Store {
   @Override
   public void abort(String reason) {
     try {
-      all.abort(RolloutCommand.withId(first), reason);
+      all.abort(Plans.withId(first), reason);
     } catch (HoldfastException failed) {
       // The rollout may have ended by itself meanwhile.
       if (next().state().isActive()) {

@@ -6,18 +6,18 @@ import io.holdfast.driver.admin.Schema;
 import io.holdfast.driver.admin.SchemaFinding;
 import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.FileText;
-import io.holdfast.server.cli.Table;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
+import io.holdfast.server.cli.text.Table;
+import io.holdfast.server.cli.text.TerminalText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,8 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,7 +40,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast schema}: the schemas that writes are checked against. */
 @Command(
     name = "schema",
-    mixinStandardHelpOptions = true,
     description = "Manage the schemas that writes are checked against.",
     footer = {
       "",
@@ -51,7 +49,7 @@ import picocli.CommandLine.Parameters;
       "  holdfast schema mode config/shop/ warn",
       "  holdfast schema check",
       "",
-      "Applications publish their own schema with holdfast.config.publish-schema=true. To store a"
+      "Applications publish their own schema by default. To store a"
           + " value that only their next version accepts, use holdfast schema set --next first."
     })
 public final class SchemaCommand extends Group {
@@ -141,10 +139,10 @@ public final class SchemaCommand extends Group {
           "See holdfast schema set --help.");
     }
     // Resolve the credentials first, because standard input may begin with the password.
-    Access access = store.access();
+    store.access();
     Bytes document = read(file);
     if (next) {
-      return setNext(store, access, target, deployment.of(document), ttl == null ? "24h" : ttl);
+      return setNext(store, target, deployment.of(document), ttl == null ? "24h" : ttl);
     }
     boolean ofApplication = document.asUtf8().contains("\"holdfastSchema\"");
     String scope =
@@ -152,7 +150,7 @@ public final class SchemaCommand extends Group {
             ? "the keys under " + ProfileLayers.asFolder(target)
             : "the one key " + target + " (a prefix ends with a slash)";
     return change(
-        access,
+        store,
         "set",
         target,
         schemas -> {
@@ -164,24 +162,22 @@ public final class SchemaCommand extends Group {
               ofApplication
                   ? unchecked(store, schemas.get(ProfileLayers.asFolder(target)))
                   : Map.of();
-          store.print(answer("Schema set for " + scope + "\n", unchecked, findings));
-          return 0;
+          return answer("Schema set for " + scope + "\n", unchecked, findings);
         });
   }
 
   private static int setNext(
-      StoreOptions store, Access access, String target, Schemas.Version version, String ttl) {
+      StoreOptions store, String target, Schemas.Version version, String ttl) {
     Duration time = RolloutCommand.time("--ttl", ttl);
     String folder = ProfileLayers.asFolder(target);
     return change(
-        access,
+        store,
         "set",
         folder,
         schemas -> {
           String heading =
               "Schema of the next version set for " + folder + "; it expires in " + ttl;
-          store.print(answer(heading + "\n", schemas.setNext(folder, version, time)));
-          return 0;
+          return answer(heading + "\n", Map.of(), schemas.setNext(folder, version, time));
         });
   }
 
@@ -204,40 +200,29 @@ public final class SchemaCommand extends Group {
     try (InputStream input = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
       byte[] content = input.readNBytes(FILE_BYTES_MAX + 1);
       if (content.length > FILE_BYTES_MAX) {
-        throw new CommandFailure(
-            ExitCodes.USAGE, file + " is larger than 512 KiB", "Minify or split the schema.");
+        throw CommandFailure.usage(file + " is larger than 512 KiB", "Minify or split the schema.");
       }
       return Bytes.of(content);
     } catch (IOException unreadable) {
-      throw new CommandFailure(ExitCodes.USAGE, file + ": " + Reasons.of(unreadable), "");
+      throw CommandFailure.usage(file + ": " + Reasons.of(unreadable), "");
     }
   }
 
   private static int change(
-      Access access, String verb, String target, ToIntFunction<Schemas> work) {
+      StoreOptions store, String verb, String target, Function<Schemas, CommandOutput> work) {
     Action action =
         new Action(
             verb, "the schema of " + target, "write " + SchemaKey.prefixOf(target) + " --prefix");
-    return access.use(action, store -> work.applyAsInt(Administration.of(store).schemas()));
-  }
-
-  private static CommandOutput answer(String heading, List<SchemaFinding> findings) {
-    return answer(heading, Map.of(), findings);
+    return store.ask(action, all -> work.apply(all.schemas()));
   }
 
   private static CommandOutput answer(
       String heading, Map<String, Object> fields, List<SchemaFinding> findings) {
     List<List<String>> rows =
         findings.stream()
-            .map(
-                one ->
-                    List.of(
-                        one.violation() ? "error" : "warning",
-                        TerminalText.line(one.key()),
-                        TerminalText.line(one.message())))
+            .map(one -> List.of(one.violation() ? "error" : "warning", one.key(), one.message()))
             .toList();
-    String lines =
-        rows.stream().map(row -> String.join(": ", row) + "\n").collect(Collectors.joining());
+    String lines = TerminalText.lines(rows.stream().map(row -> String.join(": ", row)).toList());
     List<Map<String, Object>> json =
         findings.stream()
             .map(
@@ -264,18 +249,16 @@ public final class SchemaCommand extends Group {
       @Parameters(index = "1", paramLabel = "MODE", description = "${COMPLETION-CANDIDATES}.")
           Mode mode) {
     return change(
-        store.access(),
+        store,
         "change",
         target,
         schemas -> {
           String actual = resolve(schemas, target);
           schemas.setMode(actual, mode.forDriver());
           boolean none = schemas.get(actual).isEmpty();
-          store.print(
-              CommandOutput.line(
-                  "The mode of " + actual + " is " + mode + (none ? "; it has no schema yet" : ""),
-                  JsonText.object("target", actual, "mode", mode)));
-          return 0;
+          return CommandOutput.line(
+              "The mode of " + actual + " is " + mode + (none ? "; it has no schema yet" : ""),
+              JsonText.object("target", actual, "mode", mode));
         });
   }
 
@@ -331,9 +314,8 @@ public final class SchemaCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(paramLabel = TARGET, description = TARGET_HELP) String target,
       @Option(names = "--id", paramLabel = "id", description = ID_HELP) String id) {
-    return store.askAsAnyUser(
-        "read",
-        "the schema of " + target,
+    return store.ask(
+        Action.ofUser("read", "the schema of " + target),
         all -> {
           Schemas schemas = all.schemas();
           Schema newest =
@@ -346,14 +328,12 @@ public final class SchemaCommand extends Group {
               FileText.detect(newest.document().orElseThrow().toByteArray(), false).text();
           Map<String, Object> json = JsonText.object("document", text);
           json.putAll(unchecked(store, List.of(newest)));
-          return new CommandOutput(
-              text.endsWith("\n") ? text : text + "\n", json, Optional.empty());
+          return new CommandOutput(text.endsWith("\n") ? text : text + "\n", json);
         });
   }
 
   private static CommandFailure missing(String target, String id, String state) {
-    return new CommandFailure(
-        ExitCodes.FAILED,
+    return CommandFailure.failed(
         target + " has no schema" + (id == null ? "" : " " + id) + state,
         "Run holdfast schema list to see the schemas that you may read.");
   }
@@ -363,9 +343,8 @@ public final class SchemaCommand extends Group {
       description = "List the schemas with their modes and running instances.",
       footer = {"", "Examples:", "  holdfast schema list -w table"})
   int list(@Mixin StoreOptions store) {
-    return store.askAsAnyUser(
-        "list",
-        "the schemas",
+    return store.ask(
+        Action.ofUser("list", "the schemas"),
         all -> {
           List<Schema> schemas =
               all.schemas().list().stream().sorted(Comparator.comparing(Schema::target)).toList();
@@ -383,11 +362,10 @@ public final class SchemaCommand extends Group {
             .map(problem -> "ignored: " + problem)
             .orElse(schema.active() ? modeOf(schema) : "superseded");
     return List.of(
-        TerminalText.line(schema.target()),
+        schema.target(),
         schema.id().isEmpty() ? "JSON Schema" : schema.id(),
-        schema.profiles().isEmpty() ? "-" : TerminalText.line(String.join(",", schema.profiles())),
-        TerminalText.line(state)
-            + (schema.running() > 0 ? " (" + schema.running() + " running)" : ""));
+        schema.profiles().isEmpty() ? "-" : String.join(",", schema.profiles()),
+        state + (schema.running() > 0 ? " (" + schema.running() + " running)" : ""));
   }
 
   private static String modeOf(Schema schema) {
@@ -530,7 +508,7 @@ public final class SchemaCommand extends Group {
       @Parameters(paramLabel = TARGET, description = TARGET_HELP) String target,
       @Option(names = "--id", paramLabel = "id", description = ID_HELP) String id) {
     return change(
-        store.access(),
+        store,
         "delete",
         target,
         schemas -> {
@@ -538,9 +516,7 @@ public final class SchemaCommand extends Group {
           if (!(id == null ? schemas.delete(actual) : schemas.delete(actual, id))) {
             throw missing(actual, id, "");
           }
-          store.print(
-              CommandOutput.line("Schema of " + actual + " deleted", Map.of("target", actual)));
-          return 0;
+          return CommandOutput.line("Schema of " + actual + " deleted", Map.of("target", actual));
         });
   }
 }

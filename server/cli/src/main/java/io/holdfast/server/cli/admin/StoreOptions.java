@@ -6,12 +6,14 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Maintenance;
 import io.holdfast.driver.admin.Member;
 import io.holdfast.driver.admin.MemberStatus;
-import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.FormOption.Form;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.plan.RevealHint;
+import io.holdfast.server.cli.text.Notes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +26,6 @@ import picocli.CommandLine.Spec;
 
 /** The options that all commands of this package share: the connection and the output format. */
 public final class StoreOptions {
-  /** The output formats, with their names on the command line. */
-  enum Form {
-    simple,
-    json,
-    table
-  }
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -43,61 +39,39 @@ public final class StoreOptions {
       description = "Output format: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   private Form form;
 
+  private Access access;
+
   /**
    * Creates the options for a command line that was parsed without picocli. They have no {@code
    * CommandSpec}.
    */
-  static StoreOptions plain(ConnectionOptions connection, String form) {
+  public static StoreOptions plain(ConnectionOptions connection, String form) {
     StoreOptions options = new StoreOptions();
     options.connection = connection;
     options.form = Form.valueOf(form);
     return options;
   }
 
+  /**
+   * Resolves the connection settings once. That may read standard input or prompt for a password,
+   * so validate the arguments before the first call, and read any other input after it.
+   */
   public Access access() {
-    return connection.access();
+    if (access == null) {
+      access = connection.access();
+    }
+    return access;
   }
 
-  /** Runs an admin call and prints its output. */
-  int ask(String verb, String object, Function<Administration, CommandOutput> question) {
-    return ask(access(), verb, object, question);
+  /** Runs a call of the admin API, prints its output, and returns the exit code. */
+  int ask(Action action, Function<Administration, CommandOutput> question) {
+    return use(action, store -> question.apply(Administration.of(store)));
   }
 
-  int ask(
-      Access access, String verb, String object, Function<Administration, CommandOutput> question) {
-    return use(
-        access, Action.ofRoot(verb, object), store -> question.apply(Administration.of(store)));
-  }
-
-  /**
-   * Runs a call of the admin API that every user may make, prints its output, and returns the exit
-   * code. {@code verb} and {@code object} describe the call in error messages.
-   */
-  int askAsAnyUser(String verb, String object, Function<Administration, CommandOutput> question) {
-    return use(
-        access(), Action.ofUser(verb, object), store -> question.apply(Administration.of(store)));
-  }
-
-  /** Runs an action on a connection to the store, and prints its output. */
-  int use(String verb, String object, Function<Connection, CommandOutput> work) {
-    return use(access(), Action.ofRoot(verb, object), work);
-  }
-
-  /**
-   * Connects to the store, runs an action that every user may perform, prints its output, and
-   * returns the exit code. {@code verb} and {@code object} describe the action in error messages.
-   */
-  public int useAsAnyUser(String verb, String object, Function<Connection, CommandOutput> work) {
-    return use(access(), Action.ofUser(verb, object), work);
-  }
-
-  private int use(Access access, Action action, Function<Connection, CommandOutput> work) {
-    return access.use(
-        action,
-        store -> {
-          print(work.apply(store));
-          return 0;
-        });
+  /** Does some work on a connection to the store, prints its output, and returns the exit code. */
+  public int use(Action action, Function<Connection, CommandOutput> work) {
+    print(access().use(action, work));
+    return 0;
   }
 
   /**
@@ -149,7 +123,7 @@ public final class StoreOptions {
   }
 
   /** Returns the status of the first endpoint that responds. */
-  static MemberStatus anyStatus(Connection store) {
+  public static MemberStatus anyStatus(Connection store) {
     HoldfastException failure = null;
     for (String endpoint : store.endpoints()) {
       try {
@@ -175,8 +149,7 @@ public final class StoreOptions {
    */
   public void explain(String lines) {
     if (form != Form.json) {
-      spec.commandLine().getErr().print(lines);
-      spec.commandLine().getErr().flush();
+      Notes.printLines(spec, lines);
     }
   }
 
@@ -188,10 +161,6 @@ public final class StoreOptions {
   }
 
   public void complain(String text) {
-    if (spec == null) {
-      System.err.println("holdfast: " + text);
-    } else {
-      spec.commandLine().getErr().println("holdfast: " + text);
-    }
+    Notes.print(spec, text);
   }
 }

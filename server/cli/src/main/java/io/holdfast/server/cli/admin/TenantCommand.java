@@ -1,8 +1,8 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.Bytes;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Permission;
 import io.holdfast.driver.admin.Roles;
 import io.holdfast.driver.admin.Tenant;
@@ -10,8 +10,8 @@ import io.holdfast.driver.admin.TenantQuotas;
 import io.holdfast.driver.admin.TenantUse;
 import io.holdfast.driver.admin.Tenants;
 import io.holdfast.driver.shared.internal.JsonText;
+import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast tenant}: manages tenants, the teams that share a store, and their quotas. */
 @Command(
     name = "tenant",
-    mixinStandardHelpOptions = true,
     description = "Manage tenants and their quotas.",
     footer = {
       "",
@@ -68,12 +67,20 @@ public final class TenantCommand extends Group {
       @Mixin QuotaOptions options) {
     options.check();
     return store.ask(
-        "change",
-        "tenant " + name,
+        Action.ofRoot("change", "tenant " + name),
         administration -> {
           Tenant tenant = complete(options.applied(known(administration.tenants(), name)));
           String added = addOwner(administration.roles(), tenant);
-          administration.tenants().set(tenant);
+          try {
+            administration.tenants().set(tenant);
+          } catch (HoldfastException failure) {
+            // The new role may write the prefix, which can be that of another tenant. The role root
+            // cannot be deleted, and has gained nothing.
+            if (!added.isEmpty() && !failure.outcomeUnknown() && !tenant.owner().equals("root")) {
+              administration.roles().delete(tenant.owner());
+            }
+            throw failure;
+          }
           if (!added.isEmpty()) {
             store.explain(
                 "The new role does not see the earlier history of applications. To share it, include a role that does: holdfast role include\n");
@@ -106,10 +113,8 @@ public final class TenantCommand extends Group {
 
   private static Tenant complete(Tenant tenant) {
     if (tenant.prefix().isEmpty() || tenant.owner().isEmpty()) {
-      throw new CommandFailure(
-          ExitCodes.USAGE,
-          "tenant " + tenant.name() + " does not exist",
-          "Add --prefix and --owner to create it.");
+      throw CommandFailure.usage(
+          "tenant " + tenant.name() + " does not exist", "Add --prefix and --owner to create it.");
     }
     return tenant;
   }
@@ -121,7 +126,12 @@ public final class TenantCommand extends Group {
   int delete(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = TENANT, description = TENANT_HELP) String name) {
-    return tenant(store, name).change("delete", Tenants::delete, "Tenant " + name + " deleted");
+    return store.ask(
+        Action.ofRoot("delete", "tenant " + name),
+        all -> {
+          all.tenants().delete(name);
+          return CommandOutput.line("Tenant " + name + " deleted", Map.of("tenant", name));
+        });
   }
 
   @Command(
@@ -135,9 +145,8 @@ public final class TenantCommand extends Group {
         "Watches, leases and requests are counted on the member that responds."
       })
   int list(@Mixin StoreOptions store) {
-    return store.askAsAnyUser(
-        "list",
-        "the tenants",
+    return store.ask(
+        Action.ofUser("list", "the tenants"),
         administration -> {
           List<TenantUse> all = administration.tenants().list();
           return CommandOutput.rows(
@@ -206,10 +215,5 @@ public final class TenantCommand extends Group {
             use.requests(),
             "refusals",
             use.refusals()));
-  }
-
-  private static Subject<Tenants, String> tenant(StoreOptions store, String name) {
-    return new Subject<>(
-        store, "tenant " + name, Administration::tenants, name, Map.of("tenant", name));
   }
 }

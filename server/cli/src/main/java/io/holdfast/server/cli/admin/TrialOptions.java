@@ -1,12 +1,9 @@
 package io.holdfast.server.cli.admin;
 
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.rollout.Plan;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Option;
@@ -61,12 +58,7 @@ final class TrialOptions {
     if (startTimeout != null && !restart) {
       throw CommandFailure.usage("--start-timeout requires --restart", "");
     }
-    if ((restart || requireTried) && plan.stages().isEmpty()) {
-      throw CommandFailure.usage(
-          option()
-              + " requires --stages: without stages, no instance applies the change before it is published",
-          "Add --stages 1,100%, or omit " + option() + " to publish at once.");
-    }
+
     Duration timeout =
         startTimeout == null ? Duration.ZERO : RolloutCommand.time("--start-timeout", startTimeout);
     return new Plan(
@@ -86,23 +78,9 @@ final class TrialOptions {
     return Optional.ofNullable(restartWith).map(RestartProgram::parse);
   }
 
-  private String option() {
-    return restart ? "--restart" : "--require-tried";
-  }
-
   Rollout start(Rollouts all, String name, Plan plan) {
-    try {
-      return restart && restartWith == null
-          ? all.startAndRestart(name, plan, allowDowntime)
-          : all.start(name, plan);
-    } catch (HoldfastException failed) {
-      if ((restart || requireTried) && failed.errorState() == ErrorState.NOT_SUPPORTED) {
-        throw new CommandFailure(
-            ExitCodes.FAILED,
-            "nothing was started: this store does not support " + option(),
-            "Upgrade all members to this release of Holdfast.");
-      }
-      throw failed;
-    }
+    return restart && restartWith == null
+        ? all.startAndRestart(name, plan, allowDowntime)
+        : all.start(name, plan);
   }
 }

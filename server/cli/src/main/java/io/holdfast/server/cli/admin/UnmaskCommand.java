@@ -15,9 +15,8 @@ import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.reserved.RecordKeys;
@@ -61,16 +60,21 @@ final class UnmaskCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     String target = application.target();
-    return store.use(
-        "change",
-        "the masking",
+    store.use(
+        Action.ofRoot("change", "the masking"),
         connection -> undo ? mask(connection, target) : unmask(connection, target));
+    if (!undo && !confirmed) {
+      throw CommandFailure.usage(
+              "the switch is not confirmed",
+              "Declare any secret among these names with holdfast schema secrets, then add --yes.")
+          .unchanged();
+    }
+    return 0;
   }
 
   private static CommandOutput mask(Connection connection, String target) {
     if (!target.isEmpty() && connection.get(UnmaskedKeys.ALL).isPresent()) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
+      throw CommandFailure.failed(
           "the whole store is unmasked",
           "Omit --application, or declare names with holdfast schema secrets.");
     }
@@ -122,20 +126,15 @@ final class UnmaskCommand implements Callable<Integer> {
                 });
       }
     }
-    application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
+    application.misspelling(connection).ifPresent(store::complain);
     if (confirmed) {
       connection.put(target.isEmpty() ? UnmaskedKeys.ALL : UnmaskedKeys.of(target), "");
     }
     store.explain(
         confirmed
             ? "Only secrets are masked now. Names that show in addition: " + names.size() + "\n"
-            : "Nothing was changed. Declare any secret among these names with holdfast schema secrets, then add --yes.\nNames whose present and earlier values would show: "
-                + names.size()
-                + "\n");
-    return new CommandOutput(
-        names.stream().map(name -> TerminalText.line(name) + "\n").collect(Collectors.joining()),
-        JsonText.object("names", names, "unmasked", confirmed),
-        Optional.empty());
+            : "Names whose present and earlier values would show: " + names.size() + "\n");
+    return CommandOutput.lines(names, JsonText.object("names", names, "unmasked", confirmed));
   }
 
   /**

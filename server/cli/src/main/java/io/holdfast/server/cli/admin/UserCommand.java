@@ -3,8 +3,11 @@ package io.holdfast.server.cli.admin;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.User;
 import io.holdfast.driver.admin.Users;
+import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,7 +17,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast user}: manages users and their roles. */
 @Command(
     name = "user",
-    mixinStandardHelpOptions = true,
     description = "Manage users and their roles.",
     footer = {
       "",
@@ -58,18 +60,20 @@ public final class UserCommand extends Group {
     int colon = given.indexOf(':');
     String name = colon < 0 ? given : given.substring(0, colon);
     // Resolve the credentials first, because standard input may begin with the caller's password.
-    Subject<Users, String> user = user(store, name);
+    store.access();
     Optional<char[]> password =
         withoutPassword
             ? Optional.empty()
             : Optional.of(
                 colon < 0 ? newPassword.read(name) : given.substring(colon + 1).toCharArray());
-    return user.change(
-        "add",
-        (users, added) ->
+    return change(
+        store,
+        Action.ofRoot("add", "user " + name),
+        name,
+        "User " + name + " created",
+        users ->
             password.ifPresentOrElse(
-                text -> users.add(added, text), () -> users.addWithoutPassword(added)),
-        "User " + name + " created");
+                text -> users.add(name, text), () -> users.addWithoutPassword(name)));
   }
 
   @Command(
@@ -80,13 +84,14 @@ public final class UserCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(paramLabel = USER, description = USER_HELP) String name,
       @Mixin NewPasswordOptions newPassword) {
-    Subject<Users, String> user = user(store, name);
+    store.access();
     char[] password = newPassword.read(name);
-    return user.change(
-        "change",
-        "the password of " + name,
-        (users, changed) -> users.changePassword(changed, password),
-        "Password updated");
+    return change(
+        store,
+        Action.ofRoot("change", "the password of " + name),
+        name,
+        "Password updated",
+        users -> users.changePassword(name, password));
   }
 
   @Command(
@@ -96,7 +101,12 @@ public final class UserCommand extends Group {
   int delete(
       @Mixin StoreOptions store,
       @Parameters(paramLabel = USER, description = USER_HELP) String name) {
-    return user(store, name).change("delete", Users::delete, "User " + name + " deleted");
+    return change(
+        store,
+        Action.ofRoot("delete", "user " + name),
+        name,
+        "User " + name + " deleted",
+        users -> users.delete(name));
   }
 
   @Command(
@@ -105,8 +115,7 @@ public final class UserCommand extends Group {
       footer = {"", "Examples:", "  holdfast user list"})
   int list(@Mixin StoreOptions store) {
     return store.ask(
-        "list",
-        "the users",
+        Action.ofRoot("list", "the users"),
         administration -> CommandOutput.names("users", administration.users().list()));
   }
 
@@ -125,20 +134,19 @@ public final class UserCommand extends Group {
       @Parameters(paramLabel = USER, description = USER_HELP) String name,
       @Option(names = "--detail", description = "Also show the permissions of each role.")
           boolean detail) {
-    return user(store, name)
-        .show(
-            Users::get,
-            "no such user: " + name,
-            (administration, user) ->
-                new CommandOutput(
-                    "User: "
-                        + name
-                        + "\n"
-                        + (detail
-                            ? details(administration, user)
-                            : ("Roles: " + String.join(" ", user.roles())).strip() + "\n"),
-                    Map.of("roles", user.roles()),
-                    Optional.empty()));
+    return store.ask(
+        Action.ofRoot("read", "user " + name),
+        all -> {
+          User user =
+              all.users()
+                  .get(name)
+                  .orElseThrow(() -> CommandFailure.failed("no such user: " + name, ""));
+          String roles =
+              detail
+                  ? details(all, user)
+                  : ("Roles: " + String.join(" ", user.roles())).strip() + "\n";
+          return new CommandOutput("User: " + name + "\n" + roles, Map.of("roles", user.roles()));
+        });
   }
 
   private static String details(Administration administration, User user) {
@@ -155,12 +163,12 @@ public final class UserCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(index = "0", paramLabel = USER, description = USER_HELP) String name,
       @Parameters(index = "1", paramLabel = ROLE, description = ROLE_HELP) String role) {
-    return user(store, name)
-        .change(
-            "grant",
-            "user " + name + " the role " + role,
-            (users, user) -> users.grantRole(user, role),
-            "Role " + role + " is granted to user " + name);
+    return change(
+        store,
+        Action.ofRoot("grant", "user " + name + " the role " + role),
+        name,
+        "Role " + role + " is granted to user " + name,
+        users -> users.grantRole(name, role));
   }
 
   @Command(
@@ -171,15 +179,21 @@ public final class UserCommand extends Group {
       @Mixin StoreOptions store,
       @Parameters(index = "0", paramLabel = USER, description = USER_HELP) String name,
       @Parameters(index = "1", paramLabel = ROLE, description = ROLE_HELP) String role) {
-    return user(store, name)
-        .change(
-            "revoke",
-            "the role " + role + " from user " + name,
-            (users, user) -> users.revokeRole(user, role),
-            "Role " + role + " is revoked from user " + name);
+    return change(
+        store,
+        Action.ofRoot("revoke", "the role " + role + " from user " + name),
+        name,
+        "Role " + role + " is revoked from user " + name,
+        users -> users.revokeRole(name, role));
   }
 
-  private static Subject<Users, String> user(StoreOptions store, String name) {
-    return new Subject<>(store, "user " + name, Administration::users, name, Map.of("user", name));
+  private static int change(
+      StoreOptions store, Action action, String name, String done, Consumer<Users> change) {
+    return store.ask(
+        action,
+        all -> {
+          change.accept(all.users());
+          return CommandOutput.line(done, Map.of("user", name));
+        });
   }
 }

@@ -1,10 +1,9 @@
 package io.holdfast.server.cli.admin;
 
+import com.google.common.collect.Lists;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorReason;
-import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
@@ -15,13 +14,14 @@ import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.schema.SchemaKey;
-import io.holdfast.server.reserved.CompanionKey;
+import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.reserved.RecordKeys;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -40,7 +40,6 @@ import java.util.stream.Stream;
 final class ValueRewrite {
   private static final int AT_ONCE = 100;
   private static final long QUICK_BATCH_NANOS = 100_000_000;
-  private static final Bytes TYPE_SUFFIX = Bytes.of(CompanionKey.suffix());
 
   private final Connection store;
 
@@ -112,7 +111,7 @@ final class ValueRewrite {
     addWithoutType(awaitingType.headMap(pair.key()));
     KeyValue owner = awaitingType.get(pair.key());
     if (owner == null) {
-      awaitingType.put(pair.key().concat(TYPE_SUFFIX), pair);
+      awaitingType.put(Folder.typeKey(pair.key()), pair);
     } else if (owner.modRevision() == pair.modRevision()) {
       awaitingType.remove(pair.key());
       add(values, List.of(owner, pair));
@@ -155,46 +154,25 @@ final class ValueRewrite {
   }
 
   private void writeRecords() {
-    Map<String, Boolean> writtenTargets = new HashMap<>();
+    Set<String> writtenTargets = new HashSet<>();
     for (List<List<KeyValue>> sameRevision : records.values()) {
       List<List<KeyValue>> others = new ArrayList<>();
       for (List<KeyValue> together : sameRevision) {
-        boolean writtenByStore =
+        Optional<String> schemaTarget =
             SchemaKey.parse(together.get(0).key().asUtf8())
                 .filter(name -> name.kind() == SchemaKey.Kind.APPLICATION)
-                .map(name -> writtenTargets.computeIfAbsent(name.target(), this::writeSchemas))
-                .orElse(false);
-        if (writtenByStore) {
+                .map(SchemaKey::target);
+        if (schemaTarget.isPresent()) {
+          if (writtenTargets.add(schemaTarget.get())) {
+            Administration.of(store).encryption().rewriteSchemas(schemaTarget.get());
+          }
           written += together.size();
         } else {
           others.add(together);
         }
       }
-      for (int from = 0; from < others.size(); from += AT_ONCE) {
-        write(others.subList(from, Math.min(others.size(), from + AT_ONCE)));
-      }
+      Lists.partition(others, AT_ONCE).forEach(this::write);
     }
-  }
-
-  /**
-   * Rewrites an application's schemas. Returns false if a member's release does not support that.
-   */
-  private boolean writeSchemas(String target) {
-    try {
-      Administration.of(store).encryption().rewriteSchemas(target);
-      return true;
-    } catch (HoldfastException failed) {
-      if (needsUpgrade(failed)) {
-        return false;
-      }
-      throw failed;
-    }
-  }
-
-  /** Whether a call has failed because a member runs an earlier release. */
-  static boolean needsUpgrade(HoldfastException failed) {
-    return failed.errorState() == ErrorState.NOT_SUPPORTED
-        || failed.reason() == ErrorReason.UPGRADE_REQUIRED;
   }
 
   /**

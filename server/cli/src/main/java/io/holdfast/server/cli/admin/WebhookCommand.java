@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.admin;
 
+import io.holdfast.api.internal.TextFile;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.HoldfastException;
@@ -7,9 +8,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.formats.keys.ProfileLayers;
-import io.holdfast.formats.text.SavedText;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
@@ -17,6 +16,7 @@ import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.input.SecureUrl;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.input.WebhookProgress;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -35,7 +35,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast webhook}: manages the keys that define webhooks, which the leader delivers. */
 @Command(
     name = "webhook",
-    mixinStandardHelpOptions = true,
     description = "Send changes, approval requests and rollout results to a URL.",
     footer = {
       "",
@@ -104,21 +103,22 @@ public final class WebhookCommand extends Group {
               new Webhook(url, secret, application.target(), events, links, profiles, format);
           String key = Webhook.DEFINITIONS + name;
           connection.put(key, hook.encode(connection.range(KeyRange.single(key)).revision()));
-          application.misspelling(connection).map(TerminalText::line).ifPresent(store::complain);
+          application.misspelling(connection).ifPresent(store::complain);
           if (!SecureUrl.isSecure(url)) {
             store.complain("warning: without https, the URL and the messages are sent unencrypted");
           }
           store.explain(
               "Webhook " + name + " set, with links to " + links + ". Its signing secret is:\n");
           store.print(CommandOutput.line(secret, JsonText.object("name", name, "secret", secret)));
-          whyNotStarted(connection, name).ifPresent(text -> store.complain("warning: " + text));
-          return 0;
+          Optional<String> problem = whyNotStarted(connection, name);
+          problem.ifPresent(text -> store.complain("the webhook is stored, but " + text));
+          return problem.isEmpty() ? 0 : ExitCodes.FAILED;
         });
   }
 
   /**
-   * Waits until the leader has stored the webhook's progress, and returns a warning if it does not.
-   * A store without webhooks accepts the definition as an ordinary key, and never sends a message.
+   * Waits until the leader has stored the webhook's progress, and returns the reason if it does
+   * not. etcd accepts the definition as an ordinary key, and never sends a message.
    */
   private static Optional<String> whyNotStarted(Connection store, String name) {
     long startNanos = System.nanoTime();
@@ -126,23 +126,24 @@ public final class WebhookCommand extends Group {
       while (store.get(Webhook.PROGRESS + name).isEmpty()) {
         if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
           return Optional.of(
-              "the leader has not started the webhook. It sends nothing if the store is etcd, or"
-                  + " while a member runs a release without webhooks; see holdfast webhook list");
+              "the leader has not started it. It sends nothing if the store is etcd;"
+                  + " see holdfast webhook list");
         }
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
       return Optional.empty();
     } catch (HoldfastException failed) {
-      // The webhook is stored, so the command must not fail.
-      return Optional.of("cannot check whether the webhook has started: " + failed.summary());
+      return Optional.of("it is not known whether it has started: " + failed.summary());
     }
   }
 
   private static String read(String file) {
     try {
-      return SavedText.of(
+      return TextFile.decode(
               file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file)))
           .strip();
+    } catch (CharConversionException notText) {
+      throw CommandFailure.usage("--url-file: " + notText.getMessage(), "");
     } catch (IOException | IllegalArgumentException unreadable) {
       // Omit the file name, because the user may have passed the secret URL itself.
       throw CommandFailure.usage(
@@ -176,8 +177,7 @@ public final class WebhookCommand extends Group {
       footer = {"", "Examples:", "  holdfast webhook list -w table"})
   int list(@Mixin StoreOptions store) {
     return store.use(
-        "list",
-        "the webhooks",
+        Action.ofRoot("list", "the webhooks"),
         connection -> {
           List<WebhookStatus> all =
               all(connection).entrySet().stream()
@@ -204,25 +204,17 @@ public final class WebhookCommand extends Group {
   int delete(
       @Mixin StoreOptions store, @Parameters(paramLabel = "NAME", description = NAME) String name) {
     return store.use(
-        "delete",
-        "the webhook " + name,
+        Action.ofRoot("delete", "the webhook " + name),
         connection -> {
           if (!all(connection).containsKey(name)) {
-            throw new CommandFailure(
-                ExitCodes.FAILED, "there is no webhook " + name, "See holdfast webhook list.");
+            throw CommandFailure.failed(
+                "there is no webhook " + name, "See holdfast webhook list.");
           }
-          remove(connection, name);
+          connection.txn(
+              TxnRequest.of(
+                  DeleteRequest.of(KeyRange.single(Webhook.DEFINITIONS + name)),
+                  DeleteRequest.of(KeyRange.single(Webhook.PROGRESS + name))));
           return CommandOutput.line("Webhook " + name + " deleted", Map.of("name", name));
         });
-  }
-
-  static void remove(Connection store, String name) {
-    store.txn(
-        new TxnRequest(
-            List.of(),
-            List.of(
-                DeleteRequest.of(KeyRange.single(Webhook.DEFINITIONS + name)),
-                DeleteRequest.of(KeyRange.single(Webhook.PROGRESS + name))),
-            List.of()));
   }
 }

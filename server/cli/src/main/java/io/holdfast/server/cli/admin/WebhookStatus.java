@@ -1,7 +1,6 @@
 package io.holdfast.server.cli.admin;
 
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.input.WebhookProgress;
 import io.holdfast.server.input.WebhookProgress.Failures;
@@ -10,7 +9,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * One entry of {@code holdfast webhook list}.
@@ -20,24 +18,22 @@ import java.util.stream.Stream;
  */
 record WebhookStatus(String name, Optional<Webhook> hook, Optional<WebhookProgress> progress) {
   List<String> row() {
-    return Stream.of(
-            name,
-            (target().isEmpty() ? "all applications" : target())
-                + (profiles().isEmpty() ? "" : " in " + String.join(" ", profiles())),
-            String.join(" ", events()),
-            Long.toString(revision()),
-            state()
-                + failing()
-                    .map(
-                        one ->
-                            " since "
-                                + one.since().truncatedTo(ChronoUnit.SECONDS)
-                                + ": "
-                                + one.error())
-                    .orElse("")
-                + undelivered())
-        .map(TerminalText::line)
-        .toList();
+    return List.of(
+        name,
+        (target().isEmpty() ? "all applications" : target())
+            + (profiles().isEmpty() ? "" : " in " + String.join(" ", profiles())),
+        String.join(" ", events()),
+        Long.toString(revision()),
+        state()
+            + failing()
+                .map(
+                    one ->
+                        " since "
+                            + one.since().truncatedTo(ChronoUnit.SECONDS)
+                            + ": "
+                            + one.error())
+                .orElse("")
+            + undelivered());
   }
 
   private String undelivered() {

@@ -6,12 +6,12 @@ import io.holdfast.api.holdfastpb.ActivityRequest;
 import io.holdfast.api.holdfastpb.ActivityResponse;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.shared.internal.JsonText;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.admin.CommandOutput;
 import io.holdfast.server.cli.admin.StoreOptions;
 import io.holdfast.server.cli.plan.RevealHint;
+import io.holdfast.server.cli.rpc.ApplicationCalls;
 import io.holdfast.server.input.Quantity;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -91,7 +91,7 @@ public final class ActivityCommand implements Callable<Integer> {
         Quantity.moment(time, Instant.now());
       }
     } catch (IllegalArgumentException invalid) {
-      throw CommandFailure.usage(TerminalText.line(option + ": " + invalid.getMessage()), "");
+      throw CommandFailure.usage(option + ": " + invalid.getMessage(), "");
     }
     return time.contains(":")
         ? Optional.of(OffsetDateTime.parse(time).getOffset())
@@ -124,16 +124,15 @@ public final class ActivityCommand implements Callable<Integer> {
                 "entries", texts.stream().map(ActivityText::json).toList(),
                 "more", more,
                 "gaps", List.copyOf(gaps),
-                "notes", List.copyOf(notes)),
-            Optional.empty()));
+                "notes", List.copyOf(notes))));
     store.explainMasks(RevealHint.isNeeded(texts.stream().map(ActivityText::changes).toList()));
     if (entries.isEmpty()) {
       store.complain(
           "no activity is recorded for the applications that you may read"
               + (since.isEmpty() && until.isEmpty() ? "" : " in this period"));
     }
-    gaps.forEach(gap -> store.complain(TerminalText.line("warning: " + gap)));
-    notes.forEach(note -> store.complain(TerminalText.line("note: " + note)));
+    gaps.forEach(gap -> store.complain("warning: " + gap));
+    notes.forEach(note -> store.complain("note: " + note));
     if (more) {
       store.complain("note: raise --limit to see older entries");
     }

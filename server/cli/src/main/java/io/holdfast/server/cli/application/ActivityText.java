@@ -10,9 +10,9 @@ import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.internal.wire.PlanMessages;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.text.TerminalText;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One entry of the activity list, as text and as JSON.
@@ -48,6 +49,7 @@ record ActivityText(ActivityEntry entry, ZoneOffset offset) {
     if (!entry.getRollout().getReason().isEmpty()) {
       lines.add("reason: " + entry.getRollout().getReason());
     }
+    lines.addAll(entry.getRollout().getStatus().getRemarksList());
     PlanText.changes(List.of(changes())).lines().forEach(lines::add);
     if (details.getChanges().getChangesCount() == 0 && details.getKeysCount() > 0) {
       lines.add("keys: " + String.join(", ", details.getKeysList()));
@@ -55,7 +57,10 @@ record ActivityText(ActivityEntry entry, ZoneOffset offset) {
     if (entry.getOmittedChanges() > 0) {
       lines.add("and " + entry.getOmittedChanges() + " more; see holdfast config history");
     }
-    changes().problems().forEach(problem -> lines.add("problem: " + problem));
+    Stream.concat(
+            changes().problems().stream(),
+            entry.getRollout().getStatus().getProblemsList().stream())
+        .forEach(problem -> lines.add("problem: " + problem));
     String note = entry.getUndo().getNote();
     lines.add(undoCommand().map(command -> "undo: " + command).orElse("no undo: " + note));
     if (undoCommand().isPresent() && !note.isEmpty()) {
@@ -68,10 +73,12 @@ record ActivityText(ActivityEntry entry, ZoneOffset offset) {
   private String heading() {
     HistoryEntry details = entry.getDetails();
     ActivityRollout rollout = entry.getRollout();
+    String label = rollout.getStatus().getLabel().getText();
     String what =
         switch (entry.getKind()) {
           case ROLLOUT -> "rollout " + rollout.getName() + " " + rollout.getState();
           case RESTART -> "restart";
+          case DELETION -> "application deleted";
           default -> "change";
         };
     return (details.getTimeMillis() == 0 ? "unknown time" : time(details.getTimeMillis()))
@@ -79,16 +86,10 @@ record ActivityText(ActivityEntry entry, ZoneOffset offset) {
         + details.getLayersList().stream().map(ActivityText::name).collect(Collectors.joining(" "))
         + "  "
         + what
-        + restarts(rollout)
         + (details.getUser().isEmpty() ? "" : "  by " + details.getUser())
+        + (rollout.getAutomatic() ? " automatically" : "")
+        + (label.isEmpty() || label.equals(rollout.getState()) ? "" : "  (" + label + ")")
         + (entry.hasApprovalSkipped() ? "  APPROVAL SKIPPED" : "");
-  }
-
-  private static String restarts(ActivityRollout rollout) {
-    if (rollout.getRestarting()) {
-      return ", restarting instances";
-    }
-    return rollout.getAwaitingRestart() == 0 ? "" : ", restart required";
   }
 
   private static String name(String layer) {
@@ -107,6 +108,9 @@ record ActivityText(ActivityEntry entry, ZoneOffset offset) {
           "started "
               + time(entry.getRollout().getStartedMillis())
               + (entry.getRollout().getRestart() ? " with restarts" : ""));
+    }
+    if (entry.getRollout().getDueMillis() != 0) {
+      facts.add("temporary until " + time(entry.getRollout().getDueMillis()));
     }
     return String.join("; ", facts);
   }
@@ -180,14 +184,26 @@ record ActivityText(ActivityEntry entry, ZoneOffset offset) {
 
   private static Map<String, Object> json(ActivityRollout rollout) {
     return JsonText.object(
-        "name", rollout.getName(),
-        "draft_id", rollout.getDraftId(),
-        "state", rollout.getState().replace(' ', '-'),
-        "started", instant(rollout.getStartedMillis()),
-        "restart", rollout.getRestart(),
-        "restarting", rollout.getRestarting(),
-        "awaiting_restart", rollout.getAwaitingRestart(),
-        "reason", emptyToNull(rollout.getReason()));
+        "name",
+        rollout.getName(),
+        "draft_id",
+        rollout.getDraftId(),
+        "state",
+        rollout.getState().replace(' ', '-'),
+        "status",
+        rollout.getStatus().getLabel().getText(),
+        "automatic",
+        rollout.getAutomatic(),
+        "started",
+        instant(rollout.getStartedMillis()),
+        "restart",
+        rollout.getRestart(),
+        "restarting",
+        rollout.getRestarting(),
+        "awaiting_restart",
+        rollout.getAwaitingRestart(),
+        "reason",
+        emptyToNull(rollout.getReason()));
   }
 
   private static String instant(long millis) {

@@ -4,23 +4,24 @@ import io.holdfast.api.holdfastpb.ApplicationDescribeRequest;
 import io.holdfast.api.holdfastpb.ApplicationDescribeResponse;
 import io.holdfast.api.holdfastpb.ApplicationInfo;
 import io.holdfast.api.holdfastpb.ApplicationListRequest;
+import io.holdfast.api.holdfastpb.ApplicationSettings;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
 import io.holdfast.api.holdfastpb.InstanceUser;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.admin.CommandOutput;
 import io.holdfast.server.cli.admin.Group;
 import io.holdfast.server.cli.admin.StoreOptions;
+import io.holdfast.server.cli.plan.LayerPrefix;
+import io.holdfast.server.cli.rpc.ApplicationCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +30,6 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast application}: creates, describes, lists and deletes applications. */
 @Command(
     name = "application",
-    mixinStandardHelpOptions = true,
     description = "Create, describe, list and delete applications, with their roles and settings.",
     subcommands = {CreateCommand.class, UseCommand.class, ShareCommand.class, DeleteCommand.class},
     footer = {
@@ -46,27 +46,16 @@ public final class ApplicationCommand extends Group {
     spring
   }
 
-  /** The option that sets the key prefix of the layers. */
-  static final class Root {
-    @Option(
-        names = "--prefix",
-        paramLabel = "prefix",
-        defaultValue = Layer.DEFAULT_ROOT,
-        description = "What the layers start with (default: ${DEFAULT-VALUE}).")
-    String prefix;
-  }
-
   @Command(
       name = "list",
       description =
           "List the applications that you may read, with their profiles and approval rules.",
       footer = {"", "Examples:", "  holdfast application list -w table"})
-  int list(@Mixin StoreOptions store, @Mixin Root root) {
+  int list(@Mixin StoreOptions store, @Mixin LayerPrefix root) {
     ApplicationListRequest request =
-        ApplicationListRequest.newBuilder().setPrefix(root.prefix).build();
-    return store.useAsAnyUser(
-        "list",
-        "the applications",
+        ApplicationListRequest.newBuilder().setPrefix(root.text()).build();
+    return store.use(
+        Action.ofUser("list", "the applications"),
         connection -> {
           List<ApplicationInfo> all =
               ApplicationCalls.read(connection, ApplicationsGrpc.getListMethod(), request)
@@ -77,7 +66,7 @@ public final class ApplicationCommand extends Group {
                   .map(
                       one ->
                           List.of(
-                              TerminalText.line(one.getName()),
+                              one.getName(),
                               words(one.getProfilesList()),
                               words(one.getApprovalRulesList())))
                   .toList(),
@@ -86,7 +75,7 @@ public final class ApplicationCommand extends Group {
   }
 
   private static String words(List<String> words) {
-    return words.isEmpty() ? "-" : TerminalText.line(String.join(" ", words));
+    return words.isEmpty() ? "-" : String.join(" ", words);
   }
 
   private static Map<String, Object> json(ApplicationInfo info) {
@@ -105,41 +94,63 @@ public final class ApplicationCommand extends Group {
       footer = {"", "Examples:", "  holdfast application describe shop --framework spring"})
   int describe(
       @Mixin StoreOptions store,
-      @Mixin Root root,
+      @Mixin LayerPrefix root,
       @Parameters(paramLabel = "NAME", description = "The application's name.") String name,
       @Option(
               names = "--framework",
               paramLabel = "name",
               description = "Also print the settings for microprofile or spring.")
           Framework framework) {
-    Access access = store.access();
     ApplicationDescribeRequest request =
         ApplicationDescribeRequest.newBuilder()
-            .setPrefix(root.prefix)
+            .setPrefix(root.text())
             .setName(name)
             .setFramework(framework == null ? "" : framework.name())
-            .setCaFile(caFile(access))
+            .setCaFile(caFile(store.access(), name))
             .build();
-    String target = new ApplicationKeys(root.prefix, name).target();
-    return access.use(
-        Action.ofUser("describe", TerminalText.line("application " + name)),
+    String target = new ApplicationKeys(root.text(), name).target();
+    return store.use(
+        Action.ofUser("describe", "application " + name),
         connection -> {
           ApplicationDescribeResponse found =
               ApplicationCalls.read(connection, ApplicationsGrpc.getDescribeMethod(), request);
           if (!found.getExists()) {
-            throw new CommandFailure(
-                ExitCodes.FAILED,
-                TerminalText.line("there is no application " + target + " that you may read"),
+            throw CommandFailure.failed(
+                "there is no application " + target + " that you may read",
                 "See holdfast application list.");
           }
-          ApplicationCalls.warn(found.getFindingsList(), store);
-          store.print(description(found, framework != null));
-          return 0;
+          ApplicationCalls.warn(found.getFindingsList(), store::complain);
+          if (framework != null) {
+            filesNote(found.getSettings()).ifPresent(note -> store.explain(note + "\n"));
+          }
+          return description(found, framework != null);
         });
   }
 
-  static String caFile(Access access) {
-    return access.authority().map(file -> file.toAbsolutePath().toString()).orElse("");
+  /**
+   * Returns the name of the CA's file on an application's hosts; empty without a private CA.
+   * Applications of several clusters may share the directory.
+   */
+  static String caFile(Access access, String application) {
+    return access.authority().isPresent() ? application + "-ca.pem" : "";
+  }
+
+  /** Returns where the files that the settings name belong, if there are any. */
+  static Optional<String> filesNote(ApplicationSettings settings) {
+    List<String> files =
+        settings.getLinesList().stream()
+            .flatMap(
+                line ->
+                    Pattern.compile("HOLDFAST_SECRETS_DIR[^/]*/([^&]+)").matcher(line).results())
+            .map(file -> file.group(1))
+            .distinct()
+            .toList();
+    return Optional.of(
+            "Where the application runs, put its profile's files into the directory \"secrets\" of its"
+                + " working directory, or into the one that HOLDFAST_SECRETS_DIR names: "
+                + String.join(", ", files)
+                + ".")
+        .filter(note -> !files.isEmpty());
   }
 
   private static void addSharedLayers(
@@ -198,6 +209,6 @@ public final class ApplicationCommand extends Group {
       lines.addAll(found.getSettings().getLinesList());
       json.put("settings", found.getSettings().getLinesList());
     }
-    return new CommandOutput(ApplicationCalls.lines(lines), json, Optional.empty());
+    return CommandOutput.lines(lines, json);
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.cli.admin;
+package io.holdfast.server.cli.application;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Administration;
@@ -17,16 +17,25 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.schema.UndeclaredNames;
 import io.holdfast.formats.text.ShortList;
-import io.holdfast.server.cli.Table;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.admin.CommandOutput;
+import io.holdfast.server.cli.admin.ConfigHistoryCommand;
+import io.holdfast.server.cli.admin.ConfigRollbackCommand;
+import io.holdfast.server.cli.admin.DeadlineText;
+import io.holdfast.server.cli.admin.Group;
+import io.holdfast.server.cli.admin.Instances;
+import io.holdfast.server.cli.admin.RivalKeys;
+import io.holdfast.server.cli.admin.StoreOptions;
+import io.holdfast.server.cli.admin.ValueOptions;
 import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.cli.content.StoredFolders;
 import io.holdfast.server.cli.plan.DialectOption;
 import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.PublishedDialects;
+import io.holdfast.server.cli.text.Table;
+import io.holdfast.server.cli.text.TerminalText;
 import io.holdfast.server.input.CommaList;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -45,20 +55,43 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "config",
     mixinStandardHelpOptions = true,
-    description = "Show the properties of an application and their history, or roll them back.",
+    description = "Show or change the properties of an application, or roll them back.",
     subcommands = {
+      PropertyCommands.Get.class,
+      PropertyCommands.Set.class,
+      PropertyCommands.Unset.class,
       ConfigHistoryCommand.class,
       ConfigRollbackCommand.class,
       ConfigHistoryCommand.Purge.class,
       ConfigHistoryCommand.Recording.class
     },
-    footer = {"", "Examples:", "  holdfast config show shop --profile prod"})
+    footer = {
+      "",
+      "Examples:",
+      "  holdfast config show shop --profile prod",
+      "  holdfast config set shop pool.size 20 --profile prod"
+    })
 public final class ConfigCommand extends Group {
   private static final List<String> HEADS =
       List.of("PROPERTY", "VALUE", "LAYER", "REVISION", "TYPE", "DEFAULT", "NOTES");
   private static final String MASK = "***";
+  private static final String DEFAULT_PREFIX = "config/";
   private static final int INVALID_FLAGS_MAX = 3;
   private static final int VALUE_CHARS_MAX = 60;
+
+  /** Returns {@code config show} for a command line that was parsed without picocli. */
+  public static Callable<Integer> plainShow(
+      StoreOptions store, String application, String profiles) {
+    return () ->
+        new ConfigCommand()
+            .show(
+                store,
+                new DialectOption(),
+                application,
+                profiles,
+                DEFAULT_PREFIX,
+                new ValueOptions());
+  }
 
   @Command(
       name = "show",
@@ -86,7 +119,7 @@ public final class ConfigCommand extends Group {
       @Option(
               names = "--prefix",
               paramLabel = "prefix",
-              defaultValue = "config/",
+              defaultValue = DEFAULT_PREFIX,
               description = "What the layers start with (default: ${DEFAULT-VALUE}).")
           String prefix,
       @Mixin ValueOptions values) {
@@ -100,11 +133,12 @@ public final class ConfigCommand extends Group {
               Schemas schemas = Administration.of(connection).schemas();
               List<String> active = CommaList.of(profiles);
               Function<Dialect, ApplicationProperties> read =
-                  rules -> values.read(schemas, keys, active, rules, store.isJson());
+                  rules -> values.read(schemas, keys, active, rules);
               KnownDialect stored = new PublishedDialects(connection).of(folder);
               Optional<Dialect> known = stored.published().or(option::given).or(stored::presumed);
               if (option.given().isPresent() && !option.given().equals(known)) {
-                store.complain("--dialect is ignored: the application itself says " + known.get());
+                throw CommandFailure.usage(
+                    application + " uses the dialect " + known.get(), "Leave out --dialect.");
               }
               Dialect first = known.orElse(Dialect.SMALLRYE);
               ApplicationProperties found = read.apply(first);
@@ -126,7 +160,7 @@ public final class ConfigCommand extends Group {
                 store.complain("warning: " + layer + " is left out: no permission to read it");
               }
               if (values.isFile()) {
-                values.printFile(found, keys, store);
+                values.printFile(found, store);
                 return 0;
               }
               noteUndeclared(found, store);
@@ -157,8 +191,8 @@ public final class ConfigCommand extends Group {
   }
 
   /**
-   * Infers from the property names whether Spring Boot or SmallRye Config reads the keys. Members
-   * of earlier releases do not infer this dialect themselves.
+   * Infers from the property names whether Spring Boot or SmallRye Config reads the keys, for an
+   * application whose dialect the store has not found within its limit on work.
    */
   private static Dialect guess(
       Connection connection, String folder, ApplicationProperties found, StoreOptions store) {

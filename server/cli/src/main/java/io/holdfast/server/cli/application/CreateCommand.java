@@ -6,18 +6,19 @@ import io.holdfast.api.holdfastpb.ApplicationsGrpc;
 import io.holdfast.api.holdfastpb.InstanceCredentials;
 import io.holdfast.api.holdfastpb.InstanceUser;
 import io.holdfast.api.internal.PlatformFiles;
+import io.holdfast.api.internal.SecretFile;
 import io.holdfast.driver.Connection;
-import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.NewPassword;
 import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.cli.admin.CommandOutput;
 import io.holdfast.server.cli.admin.StoreOptions;
 import io.holdfast.server.cli.application.ApplicationCommand.Framework;
+import io.holdfast.server.cli.plan.LayerPrefix;
+import io.holdfast.server.cli.rpc.ApplicationCalls;
+import io.holdfast.server.cli.text.TerminalText;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.pem.GitIgnore;
 import java.io.IOException;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code holdfast application create}. The server creates the application; this command only adds
- * the local password files.
+ * the local password files and a copy of the CA.
  */
 @Command(
     name = "create",
@@ -56,7 +57,7 @@ final class CreateCommand implements Callable<Integer> {
   private static final String DEFAULT_PROFILES = "dev,prod";
 
   @Mixin private StoreOptions store;
-  @Mixin private ApplicationCommand.Root root;
+  @Mixin private LayerPrefix root;
 
   @Parameters(paramLabel = "NAME", description = "The application's name.")
   private String name;
@@ -79,7 +80,8 @@ final class CreateCommand implements Callable<Integer> {
   @Option(
       names = "--password-dir",
       paramLabel = "directory",
-      description = "Create the users NAME-PROFILE, with generated passwords in this directory.")
+      description =
+          "Create the users NAME-PROFILE, with generated passwords and a copy of the CA in this directory.")
   private Path passwordDirectory;
 
   @Option(
@@ -119,21 +121,11 @@ final class CreateCommand implements Callable<Integer> {
   public Integer call() {
     Map<String, InstanceCredentials.Builder> credentials = serviceAccounts();
     Access access = store.access();
-    Action action = Action.ofRoot("create", TerminalText.line("application " + name));
-    access.use(
-        action,
-        connection -> {
-          ApplicationCreateResponse preview = preview(connection, access, credentials);
-          if (passwordDirectory != null) {
-            addPasswords(preview.getUsersList(), credentials);
-            preview = preview(connection, access, credentials);
-          }
-          if (dryRun) {
-            showPreview(preview);
-          }
-          return 0;
-        });
+    Action action = Action.ofRoot("create", "application " + name);
+    ApplicationCreateResponse preview =
+        access.use(action, connection -> previewWithPasswords(connection, credentials));
     if (dryRun) {
+      showPreview(preview);
       return 0;
     }
     // Write the password files first, so that an interrupted run leaves no user whose password is
@@ -141,16 +133,18 @@ final class CreateCommand implements Callable<Integer> {
     credentials.values().stream()
         .filter(InstanceCredentials.Builder::getNewPassword)
         .forEach(one -> one.setPassword(writePassword(Path.of(one.getPasswordFile()))));
-    ApplicationCreateRequest request = request(access, credentials).build();
-    return ApplicationCalls.patient(access)
-        .use(
-            action,
-            connection -> {
-              show(
-                  ApplicationCalls.change(connection, ApplicationsGrpc.getCreateMethod(), request),
-                  access);
-              return 0;
-            });
+    ApplicationCreateRequest request = request(credentials).build();
+    if (passwordDirectory != null) {
+      access.authority().ifPresent(file -> copyCa(file, request.getCaFile()));
+    }
+    show(
+        ApplicationCalls.patient(access)
+            .use(
+                action,
+                connection ->
+                    ApplicationCalls.change(
+                        connection, ApplicationsGrpc.getCreateMethod(), request)));
+    return 0;
   }
 
   private Map<String, InstanceCredentials.Builder> serviceAccounts() {
@@ -159,7 +153,7 @@ final class CreateCommand implements Callable<Integer> {
       String[] parts = account.split("=", 2);
       if (parts.length < 2) {
         throw CommandFailure.usage(
-            TerminalText.line("invalid --service-account: \"" + account + "\""),
+            "invalid --service-account: \"" + account + "\"",
             "Use the form PROFILE=NAMESPACE/NAME.");
       }
       byProfile
@@ -171,10 +165,10 @@ final class CreateCommand implements Callable<Integer> {
   }
 
   private ApplicationCreateRequest.Builder request(
-      Access access, Map<String, InstanceCredentials.Builder> credentials) {
+      Map<String, InstanceCredentials.Builder> credentials) {
     ApplicationCreateRequest.Builder request =
         ApplicationCreateRequest.newBuilder()
-            .setPrefix(root.prefix)
+            .setPrefix(root.text())
             .setName(name)
             .addAllProfiles(
                 Stream.of(profileList.split("[\\s,]+")).filter(one -> !one.isEmpty()).toList())
@@ -183,30 +177,27 @@ final class CreateCommand implements Callable<Integer> {
             .setAdopt(adopt)
             .setSkipEncryption(unencrypted)
             .setFramework(framework.name())
-            .setCaFile(ApplicationCommand.caFile(access));
+            .setCaFile(ApplicationCommand.caFile(store.access(), name));
     credentials.values().forEach(request::addCredentials);
     return request;
   }
 
+  private ApplicationCreateResponse previewWithPasswords(
+      Connection connection, Map<String, InstanceCredentials.Builder> credentials) {
+    if (passwordDirectory != null) {
+      addPasswords(preview(connection, credentials).getUsersList(), credentials);
+    }
+    return preview(connection, credentials);
+  }
+
   private ApplicationCreateResponse preview(
-      Connection connection, Access access, Map<String, InstanceCredentials.Builder> credentials) {
+      Connection connection, Map<String, InstanceCredentials.Builder> credentials) {
     ApplicationCreateResponse preview =
         ApplicationCalls.read(
             connection,
             ApplicationsGrpc.getCreateMethod(),
-            request(access, credentials).setPreview(true).build());
+            request(credentials).setPreview(true).build());
     ApplicationCalls.requireNone(preview.getFindingsList());
-    // Fail if shared layers were requested but the previewed settings do not mention them. That
-    // means that the member runs an earlier release, which ignores them.
-    if (!CommaList.of(sharedLayers).isEmpty()
-        && preview.getSettings().getLinesList().stream()
-            .noneMatch(line -> line.startsWith(ApplicationKeys.USES_SETTING))) {
-      throw new CommandFailure(
-              ExitCodes.FAILED,
-              "a member runs an earlier release, which has no named shared layers",
-              "Upgrade all members.")
-          .unchanged();
-    }
     return preview;
   }
 
@@ -243,24 +234,38 @@ final class CreateCommand implements Callable<Integer> {
         PlatformFiles.move(partial, file);
       }
       PlatformFiles.syncDirectory(file.getParent());
-      return Files.readString(file).strip();
+      return SecretFile.password(file);
     } catch (IOException failure) {
-      throw CommandFailure.usage(
-          "cannot write " + file + ": " + Reasons.of(failure),
-          "Set --password-dir to a writable directory.");
+      throw unwritable(file, failure);
     }
   }
 
+  /** Replaces an earlier copy, so that a repeated run brings a rotated CA. */
+  private void copyCa(Path original, String fileName) {
+    Path copy = passwordDirectory.resolve(fileName);
+    try {
+      Files.createDirectories(passwordDirectory);
+      Files.write(copy, Files.readAllBytes(original));
+    } catch (IOException failure) {
+      throw unwritable(copy, failure);
+    }
+  }
+
+  private static CommandFailure unwritable(Path file, IOException failure) {
+    return CommandFailure.usage(
+        "cannot write " + file + ": " + Reasons.of(failure),
+        "Set --password-dir to a writable directory.");
+  }
+
   private void showPreview(ApplicationCreateResponse preview) {
-    ApplicationCalls.warn(preview.getFindingsList(), store);
+    ApplicationCalls.warn(preview.getFindingsList(), store::complain);
     List<String> parts = preview.getPartsList();
-    store.print(
-        new CommandOutput(ApplicationCalls.lines(parts), Map.of("parts", parts), Optional.empty()));
+    store.print(CommandOutput.lines(parts, Map.of("parts", parts)));
     store.explain(parts.isEmpty() ? "Nothing is missing.\n" : "Nothing was created.\n");
   }
 
-  private void show(ApplicationCreateResponse created, Access access) {
-    ApplicationCalls.warn(created.getFindingsList(), store);
+  private void show(ApplicationCreateResponse created) {
+    ApplicationCalls.warn(created.getFindingsList(), store::complain);
     List<String> notes = new ArrayList<>(created.getNotesList());
     for (InstanceUser user : created.getUsersList()) {
       if (created.getAuthenticated()
@@ -278,7 +283,8 @@ final class CreateCommand implements Callable<Integer> {
                     + " does not exist. To create it, add --password-dir.");
       }
     }
-    if (access.certificate().isPresent()) {
+    ApplicationCommand.filesNote(created.getSettings()).ifPresent(notes::add);
+    if (store.access().certificate().isPresent()) {
       notes.add(
           "If the members require a client certificate, add &cert=FILE&key=FILE to each URL.");
     }
@@ -289,10 +295,11 @@ final class CreateCommand implements Callable<Integer> {
             : "Add the dependency "
                 + created.getSettings().getDependency()
                 + ", and append the output to application.properties, in place of any earlier lines.");
-    store.explain(ApplicationCalls.lines(notes));
+    store.explain(TerminalText.lines(notes));
     List<String> lines = created.getSettings().getLinesList();
     // Start with blank lines: the file that this is appended to may lack its last line break, and
     // Spring ignores a #--- right after a comment.
-    store.print(CommandOutput.line("\n\n" + String.join("\n", lines), Map.of("settings", lines)));
+    store.print(
+        new CommandOutput("\n\n" + String.join("\n", lines) + "\n", Map.of("settings", lines)));
   }
 }

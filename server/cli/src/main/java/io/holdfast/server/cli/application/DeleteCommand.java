@@ -4,17 +4,21 @@ import io.holdfast.api.holdfastpb.ApplicationDeleteRequest;
 import io.holdfast.api.holdfastpb.ApplicationDeleteResponse;
 import io.holdfast.api.holdfastpb.ApplicationFinding;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.ErrorReason;
+import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.admin.CommandOutput;
 import io.holdfast.server.cli.admin.StoreOptions;
-import java.util.ArrayList;
+import io.holdfast.server.cli.plan.LayerPrefix;
+import io.holdfast.server.cli.rpc.ApplicationCalls;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,12 +36,12 @@ import picocli.CommandLine.Parameters;
       "  holdfast application delete shop --yes",
       "",
       "Requires root, and cannot be undone. If the values need approval, it creates a draft and"
-          + " exits with 5; run it again after the approval."
+          + " exits with 10; run it again after the approval."
     })
 final class DeleteCommand implements Callable<Integer> {
   @Mixin private StoreOptions store;
   @Mixin private OverrideOption override;
-  @Mixin private ApplicationCommand.Root root;
+  @Mixin private LayerPrefix root;
 
   @Parameters(paramLabel = "NAME", description = "The application's name.")
   private String name;
@@ -50,42 +54,48 @@ final class DeleteCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Access access = store.access();
-    Action action = Action.ofRoot("delete", TerminalText.line("application " + name));
-    List<ApplicationFinding> shown = new ArrayList<>();
-    access.use(
-        action,
-        connection -> {
-          ApplicationDeleteResponse preview =
-              ApplicationCalls.read(connection, ApplicationsGrpc.getDeleteMethod(), request(true));
-          shown.addAll(preview.getFindingsList());
-          ApplicationCalls.warn(shown, store);
-          show(preview.getPartsList());
-          return 0;
-        });
+    Action action = Action.ofRoot("delete", "application " + name);
+    ApplicationDeleteResponse preview =
+        access.use(
+            action,
+            connection ->
+                ApplicationCalls.read(
+                    connection, ApplicationsGrpc.getDeleteMethod(), request(true)));
+    List<ApplicationFinding> shown = preview.getFindingsList();
+    ApplicationCalls.warn(shown, store::complain);
+    show(preview.getPartsList());
     ApplicationCalls.requireNone(shown);
     if (!confirmed) {
-      store.explain("Nothing was changed. To delete all this permanently, add --yes.\n");
-      return 0;
+      throw CommandFailure.usage(
+              "the deletion is not confirmed", "To delete all this permanently, add --yes.")
+          .unchanged();
     }
-    return ApplicationCalls.patient(access)
-        .use(
-            action,
-            override,
-            connection -> {
-              List<ApplicationFinding> findings =
-                  ApplicationCalls.change(
-                          connection, ApplicationsGrpc.getDeleteMethod(), request(false))
-                      .getFindingsList();
-              ApplicationCalls.warn(
-                  findings.stream().filter(one -> !shown.contains(one)).toList(), store);
-              store.explain("Application " + name + " deleted. Delete its password files too.\n");
-              return 0;
-            });
+    List<ApplicationFinding> findings =
+        ApplicationCalls.patient(access).use(action, override, this::delete);
+    ApplicationCalls.warn(
+        findings.stream().filter(one -> !shown.contains(one)).toList(), store::complain);
+    store.explain("Application " + name + " deleted. Delete its password files too.\n");
+    return 0;
+  }
+
+  private List<ApplicationFinding> delete(Connection connection) {
+    try {
+      return ApplicationCalls.change(connection, ApplicationsGrpc.getDeleteMethod(), request(false))
+          .getFindingsList();
+    } catch (HoldfastException failed) {
+      if (failed.reason() != ErrorReason.APPROVAL_REQUIRED) {
+        throw failed;
+      }
+      throw new CommandFailure(
+          ExitCodes.AWAITS_APPROVAL,
+          failed.summary(),
+          "Any change to the values requires a new approval.");
+    }
   }
 
   private ApplicationDeleteRequest request(boolean preview) {
     return ApplicationDeleteRequest.newBuilder()
-        .setPrefix(root.prefix)
+        .setPrefix(root.text())
         .setName(name)
         .setPreview(preview)
         .build();
@@ -96,11 +106,7 @@ final class DeleteCommand implements Callable<Integer> {
     if (parts.isEmpty()) {
       return;
     }
-    String target = new ApplicationKeys(root.prefix, name).target();
-    store.print(
-        new CommandOutput(
-            ApplicationCalls.lines(parts),
-            JsonText.object("target", target, "parts", parts),
-            Optional.empty()));
+    String target = new ApplicationKeys(root.text(), name).target();
+    store.print(CommandOutput.lines(parts, JsonText.object("target", target, "parts", parts)));
   }
 }

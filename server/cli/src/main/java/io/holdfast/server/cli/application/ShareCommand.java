@@ -3,15 +3,16 @@ package io.holdfast.server.cli.application;
 import io.holdfast.api.holdfastpb.ApplicationShareRequest;
 import io.holdfast.api.holdfastpb.ApplicationShareResponse;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
+import io.holdfast.driver.Connection;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.admin.CommandOutput;
 import io.holdfast.server.cli.admin.StoreOptions;
+import io.holdfast.server.cli.plan.LayerPrefix;
+import io.holdfast.server.cli.rpc.ApplicationCalls;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
     })
 final class ShareCommand implements Callable<Integer> {
   @Mixin private StoreOptions store;
-  @Mixin private ApplicationCommand.Root root;
+  @Mixin private LayerPrefix root;
 
   @Parameters(index = "0", paramLabel = "LAYER", description = "The shared layer's name.")
   private String layer;
@@ -51,40 +52,30 @@ final class ShareCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String schemas = SchemaKey.prefixOf(new ApplicationKeys(root.prefix, layer).target());
-    Action action =
-        new Action(
-            "share",
-            TerminalText.line("the layer " + layer),
-            TerminalText.line("readwrite " + schemas + " --prefix"));
-    return ApplicationCalls.patient(store.access())
-        .use(
-            action,
-            connection -> {
-              ApplicationShareResponse response =
-                  ApplicationCalls.read(
-                      connection, ApplicationsGrpc.getShareMethod(), request(true));
-              ApplicationCalls.requireNone(response.getFindingsList());
-              if (!dryRun) {
-                response =
-                    ApplicationCalls.change(
-                        connection, ApplicationsGrpc.getShareMethod(), request(false));
-              }
-              List<String> parts = response.getPartsList();
-              store.print(
-                  new CommandOutput(
-                      ApplicationCalls.lines(parts), Map.of("parts", parts), Optional.empty()));
-              store.explain(
-                  dryRun || parts.isEmpty()
-                      ? "Nothing was changed.\n"
-                      : revoke ? "Revoked.\n" : "Granted.\n");
-              return 0;
-            });
+    String schemas = SchemaKey.prefixOf(new ApplicationKeys(root.text(), layer).target());
+    Action action = new Action("share", "the layer " + layer, "readwrite " + schemas + " --prefix");
+    List<String> parts =
+        ApplicationCalls.patient(store.access()).use(action, this::share).getPartsList();
+    store.print(CommandOutput.lines(parts, Map.of("parts", parts)));
+    store.explain(
+        dryRun || parts.isEmpty()
+            ? "Nothing was changed.\n"
+            : revoke ? "Revoked.\n" : "Granted.\n");
+    return 0;
+  }
+
+  private ApplicationShareResponse share(Connection connection) {
+    ApplicationShareResponse preview =
+        ApplicationCalls.read(connection, ApplicationsGrpc.getShareMethod(), request(true));
+    ApplicationCalls.requireNone(preview.getFindingsList());
+    return dryRun
+        ? preview
+        : ApplicationCalls.change(connection, ApplicationsGrpc.getShareMethod(), request(false));
   }
 
   private ApplicationShareRequest request(boolean preview) {
     return ApplicationShareRequest.newBuilder()
-        .setPrefix(root.prefix)
+        .setPrefix(root.text())
         .setLayer(layer)
         .setName(name)
         .setRevoke(revoke)

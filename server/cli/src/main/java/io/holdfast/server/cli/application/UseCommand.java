@@ -1,22 +1,27 @@
 package io.holdfast.server.cli.application;
 
+import com.google.common.base.Strings;
 import io.holdfast.api.holdfastpb.ApplicationFinding;
 import io.holdfast.api.holdfastpb.ApplicationUseRequest;
 import io.holdfast.api.holdfastpb.ApplicationUseResponse;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
+import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.internal.wire.PlanMessages;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.admin.CommandOutput;
 import io.holdfast.server.cli.admin.StoreOptions;
+import io.holdfast.server.cli.plan.LayerPrefix;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.plan.RestartAdvice;
+import io.holdfast.server.cli.rpc.ApplicationCalls;
+import io.holdfast.server.cli.text.TerminalText;
 import io.holdfast.server.input.CommaList;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +35,7 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast application use}: sets the shared layers of an application. */
 @Command(
     name = "use",
-    description =
-        "Set the shared layers of an application, and print the line for its application.properties.",
+    description = "Set the shared layers of an application. Its running instances follow the list.",
     footer = {
       "",
       "Examples:",
@@ -39,12 +43,12 @@ import picocli.CommandLine.Parameters;
       "  holdfast application use orders kafka,db",
       "  holdfast application use orders \"\"       # none",
       "",
-      "If the list needs approval, it exits with 5; another user then repeats it with --approve."
+      "If the list needs approval, it exits with 10; another user then repeats it with --approve."
     })
 final class UseCommand implements Callable<Integer> {
   @Mixin private StoreOptions store;
   @Mixin private OverrideOption override;
-  @Mixin private ApplicationCommand.Root root;
+  @Mixin private LayerPrefix root;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The application's name.")
   private String name;
@@ -63,34 +67,24 @@ final class UseCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String folder = new ApplicationKeys(root.prefix, name).target();
+    String folder = new ApplicationKeys(root.text(), name).target();
     Action action =
-        new Action(
-            "change",
-            TerminalText.line("the shared layers of " + name),
-            TerminalText.line("readwrite " + folder + " --prefix"));
-    return ApplicationCalls.patient(store.access())
-        .use(
-            action,
-            override,
-            connection -> {
-              ApplicationUseResponse response =
-                  ApplicationCalls.read(connection, ApplicationsGrpc.getUseMethod(), request(true));
-              if (!dryRun
-                  && response.getFindingsList().stream()
-                      .noneMatch(ApplicationFinding::getRefusal)) {
-                response =
-                    ApplicationCalls.change(
-                        connection, ApplicationsGrpc.getUseMethod(), request(false));
-              }
-              show(response);
-              return 0;
-            });
+        new Action("change", "the shared layers of " + name, "readwrite " + folder + " --prefix");
+    show(ApplicationCalls.patient(store.access()).use(action, override, this::use));
+    return 0;
+  }
+
+  private ApplicationUseResponse use(Connection connection) {
+    ApplicationUseResponse preview =
+        ApplicationCalls.read(connection, ApplicationsGrpc.getUseMethod(), request(true));
+    return dryRun || preview.getFindingsList().stream().anyMatch(ApplicationFinding::getRefusal)
+        ? preview
+        : ApplicationCalls.change(connection, ApplicationsGrpc.getUseMethod(), request(false));
   }
 
   private ApplicationUseRequest request(boolean preview) {
     return ApplicationUseRequest.newBuilder()
-        .setPrefix(root.prefix)
+        .setPrefix(root.text())
         .setName(name)
         .addAllSharedLayers(CommaList.of(layers))
         .setApprove(approve)
@@ -104,28 +98,33 @@ final class UseCommand implements Callable<Integer> {
             .filter(ApplicationUseResponse::hasPlan)
             .map(one -> PlanMessages.allPages(Plan.Options.DEFAULT, options -> one.getPlan()));
     plan.map(PlanText::of).ifPresent(store::explain);
-    ApplicationCalls.warn(response.getFindingsList(), store);
+    ApplicationCalls.warn(response.getFindingsList(), store::complain);
     ApplicationCalls.requireNone(response.getFindingsList());
-    store.explain(ApplicationCalls.lines(response.getPartsList()));
-    if (dryRun) {
-      store.explain("Nothing was changed.\n");
-    } else if (response.getNeedsApproval()) {
+    store.explain(TerminalText.lines(response.getPartsList()));
+    store.explain(dryRun ? "Nothing was changed.\n" : TerminalText.lines(response.getNotesList()));
+    if (!dryRun && response.getNeedsApproval()) {
+      plan.flatMap(one -> RestartAdvice.forDraft(one, response.getRollout()))
+          .ifPresent(store::complain);
       throw new CommandFailure(
-          ExitCodes.REFUSED,
-          TerminalText.line("the new list of " + name + " waits for approval"),
-          "Have an approver run the same command with --approve.");
-    } else {
-      store.explain(ApplicationCalls.lines(response.getNotesList()));
+          ExitCodes.AWAITS_APPROVAL,
+          "the new list of " + name + " waits for approval",
+          "Have "
+              + (approve ? "another" : "an")
+              + " approver review it with holdfast draft diff "
+              + response.getRollout()
+              + ", and run the same command with --approve.");
     }
     Map<String, Object> json =
         JsonText.object(
             "settings",
             List.of(response.getSetting()),
+            "rollout",
+            Strings.emptyToNull(response.getRollout()),
             "parts",
             response.getPartsList(),
             "needs_approval",
             response.getNeedsApproval());
     plan.ifPresent(one -> json.put("plan", PlanJson.of(one)));
-    store.print(CommandOutput.line(TerminalText.line(response.getSetting()), json));
+    store.print(new CommandOutput("", json));
   }
 }

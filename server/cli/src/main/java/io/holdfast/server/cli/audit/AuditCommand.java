@@ -4,22 +4,18 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Channel;
-import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.holdfast.api.holdfastpb.AuditGrpc;
 import io.holdfast.api.holdfastpb.AuditReadRequest;
 import io.holdfast.api.holdfastpb.AuditReadResponse;
 import io.holdfast.api.holdfastpb.AuditRecord;
 import io.holdfast.driver.KeyRange;
-import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.Channels;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.Endpoint;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.input.Quantity;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +23,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,7 +48,6 @@ import picocli.CommandLine.Spec;
     })
 public final class AuditCommand implements Callable<Integer> {
   private static final int PAGE = 2_000;
-  private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
   /** The forms of an answer by the name they have on the command line. */
   enum Form {
@@ -103,7 +97,9 @@ public final class AuditCommand implements Callable<Integer> {
     List<AuditRecord> all = new ArrayList<>();
     Set<AuditRecord> seen = new HashSet<>();
     for (Endpoint endpoint : access.endpoints()) {
-      for (AuditRecord record : read(access, endpoint, request)) {
+      Action action = Action.ofRoot("read", "the audit log of " + endpoint);
+      for (AuditRecord record :
+          new Channels(access).use(endpoint, action, member -> pages(member, request))) {
         if (record.getIndex() == 0 || seen.add(identity(record))) {
           all.add(record);
         }
@@ -156,22 +152,6 @@ public final class AuditCommand implements Callable<Integer> {
       return Quantity.moment(since, Instant.now());
     } catch (IllegalArgumentException none) {
       throw new ParameterException(spec.commandLine(), "--since: " + none.getMessage());
-    }
-  }
-
-  private static List<AuditRecord> read(
-      Access access, Endpoint endpoint, AuditReadRequest request) {
-    Channels channels = new Channels(access);
-    EventLoopGroup eventLoops = new NioEventLoopGroup(1);
-    ManagedChannel channel =
-        channels.builder(endpoint, eventLoops).maxInboundMessageSize(MESSAGE_BYTES_MAX).build();
-    try {
-      return pages(channels.signIn(channel).apply(channel), request);
-    } catch (StatusRuntimeException failure) {
-      throw access.explain(Action.ofRoot("read", "the audit log of " + endpoint), failure);
-    } finally {
-      channel.shutdownNow();
-      eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
   }
 

@@ -3,7 +3,7 @@ package io.holdfast.server.cli.audit;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.AuditRecord;
 import io.holdfast.api.holdfastpb.AuditedKeys;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.text.TerminalText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

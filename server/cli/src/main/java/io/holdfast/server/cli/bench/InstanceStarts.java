@@ -9,8 +9,10 @@ import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchResync;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollouts;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.formats.rollout.SharedLayerList;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import java.time.Duration;
@@ -21,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The part of the AOT training run that makes the connections and calls of starting instances. */
 final class InstanceStarts {
@@ -46,7 +49,9 @@ final class InstanceStarts {
 
   private static int start(Connection store) {
     Watching watching = new Watching();
-    store.watchAll(LAYERS.stream().map(KeyRange::prefix).toList(), watching);
+    KeyRange list = KeyRange.single(SharedLayerList.keyOf(ApplicationKeys.of(LAYERS.get(1))));
+    store.watchAll(
+        Stream.concat(LAYERS.stream().map(KeyRange::prefix), Stream.of(list)).toList(), watching);
     watching.connected.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     try (Lease lease = store.lease(Duration.ofSeconds(TIMEOUT_SECONDS), (reason, deadline) -> {})) {
       String id = UUID.randomUUID().toString().replace("-", "");

@@ -11,7 +11,7 @@ import io.holdfast.server.cli.access.Action;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The loads of {@code holdfast bench}, made from keys and values of given sizes. */
 final class Loads {
@@ -68,14 +68,11 @@ final class Loads {
   }
 
   Workload put() {
-    return put(clients, target -> {});
-  }
 
-  private Workload put(int clients, Consumer<Target> preparation) {
     return new UnaryWorkload<>(
         KVGrpc.getPutMethod(),
         clients,
-        preparation,
+        target -> {},
         random ->
             PutRequest.newBuilder().setKey(keys[random % keys.length]).setValue(value).build());
   }
@@ -177,17 +174,14 @@ final class Loads {
 
   /** Writes every key once, so that reads find something. */
   void fill(Target target) {
-    int[] next = {0};
+    AtomicInteger next = new AtomicInteger();
     Workload everyKey =
         new UnaryWorkload<>(
             KVGrpc.getPutMethod(),
             Math.max(clients, FILL_CLIENTS_MIN),
             ignored -> {},
             random -> {
-              int index;
-              synchronized (next) {
-                index = next[0]++ % keys.length;
-              }
+              int index = next.getAndIncrement() % keys.length;
               return PutRequest.newBuilder().setKey(keys[index]).setValue(value).build();
             });
     Tally tally = new Tally();

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.DoubleFunction;
+import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -90,21 +90,19 @@ final class Runner {
         after.residentBytes());
   }
 
-  private static Void bar(ProgressBar bar, double fraction, Tally tally, Limit limit) {
+  private static void bar(ProgressBar bar, double fraction, Tally tally, Limit limit) {
     double rate = tally.operations() * 1e9 / Math.max(1, limit.elapsedNanos());
     bar.show(fraction, String.format("%,.0f/s", rate));
-    return null;
   }
 
-  private static void await(
-      CompletableFuture<Void> finished, Limit limit, DoubleFunction<Void> show) {
+  private static void await(CompletableFuture<Void> finished, Limit limit, DoubleConsumer show) {
     long overSinceNanos = 0;
     while (true) {
       try {
         finished.get(PROGRESS_MILLIS, TimeUnit.MILLISECONDS);
         return;
       } catch (TimeoutException e) {
-        show.apply(limit.fraction());
+        show.accept(limit.fraction());
         if (limit.over()) {
           overSinceNanos = overSinceNanos == 0 ? System.nanoTime() : overSinceNanos;
           if (System.nanoTime() - overSinceNanos > ANSWERS_DUE_SECONDS * 1_000_000_000L) {

@@ -41,7 +41,7 @@ record UnaryWorkload<Q, R>(
       finished[i] = client.finished;
       client.next();
     }
-    return Workload.all(finished);
+    return CompletableFuture.allOf(finished);
   }
 
   private final class Client extends ClientCall.Listener<R> {

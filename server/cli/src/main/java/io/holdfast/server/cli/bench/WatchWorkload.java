@@ -12,7 +12,6 @@ import io.holdfast.api.etcdserverpb.WatchRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -83,12 +82,7 @@ final class WatchWorkload implements Workload {
                     .setKey(keys[random % keys.length])
                     .setValue(stampedValue())
                     .build());
-    return puts.run(target, limit, new Tally()).thenCompose(ignored -> closeAll(open));
-  }
-
-  private static CompletionStage<Void> closeAll(List<Stream> open) {
-    open.forEach(Stream::close);
-    return CompletableFuture.completedFuture(null);
+    return puts.run(target, limit, new Tally()).thenRun(() -> open.forEach(Stream::close));
   }
 
   private void awaitCreated(CountDownLatch created) {

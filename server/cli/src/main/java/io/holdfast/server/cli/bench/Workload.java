@@ -1,6 +1,5 @@
 package io.holdfast.server.cli.bench;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** What is asked of a target, and how its answers are counted. */
@@ -15,9 +14,4 @@ interface Workload {
    * @param tally where answers and failures are counted
    */
   CompletionStage<Void> run(Target target, Limit limit, Tally tally);
-
-  /** Several stages as one. */
-  static CompletionStage<Void> all(CompletableFuture<?>[] stages) {
-    return CompletableFuture.allOf(stages);
-  }
 }

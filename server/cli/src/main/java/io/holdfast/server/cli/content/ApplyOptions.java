@@ -1,19 +1,22 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.formats.layers.Layers;
-import io.holdfast.server.cli.Output;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.access.OverrideOption;
-import io.holdfast.server.cli.application.Promotion;
 import io.holdfast.server.cli.plan.Findings;
+import io.holdfast.server.cli.rpc.Promotion;
+import io.holdfast.server.cli.text.Notes;
+import io.holdfast.server.cli.text.TerminalText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -45,7 +48,13 @@ public final class ApplyOptions {
   private boolean differs;
 
   private boolean comparesOnly;
+  private BiConsumer<Connection, Plan> beforeWriting = (store, plan) -> {};
   private Consumer<Connection> afterWriting = store -> {};
+
+  /** Sets a check that can stop the write once its plan is shown. It does not run in a dry run. */
+  void beforeWriting(BiConsumer<Connection, Plan> check) {
+    beforeWriting = check;
+  }
 
   /**
    * Sets an action to run after {@link #runInSteps} has succeeded. It does not run in a dry run.
@@ -64,6 +73,14 @@ public final class ApplyOptions {
    */
   public void compareOnly() {
     comparesOnly = true;
+  }
+
+  boolean isDryRun() {
+    return dryRun;
+  }
+
+  boolean comparesOnly() {
+    return comparesOnly;
   }
 
   Optional<String> root() {
@@ -125,7 +142,7 @@ public final class ApplyOptions {
       return;
     }
     Preview answer = whole(store, changes);
-    preview.show(store, changes, answer);
+    preview.show(store, changes, answer, dryRun);
     changes.order().requireOneRevision();
     report(answer.findings().stream().filter(one -> one.kind() != Kind.APPROVAL).toList());
     if (!dryRun) {
@@ -200,21 +217,19 @@ public final class ApplyOptions {
               + steps
               + " transactions, to keep their order: readers may see a partial update");
     } else if (steps > 1) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "holdfast: "
-                  + Changes.keys(changes.all().size())
-                  + " change in "
-                  + steps
-                  + " transactions: readers may see a partial update. One revision takes up to"
-                  + " 10,000 keys and 8 MiB, once all members run this release");
+      Notes.print(
+          spec,
+          Changes.keys(changes.all().size())
+              + " change in "
+              + steps
+              + " transactions: readers may see a partial update. One revision takes up to"
+              + " 10,000 keys and 8 MiB, once all members run this release");
     }
   }
 
   private void show(Connection store, Changes changes, Preview answer, boolean inSteps) {
     differs = !changes.isEmpty();
-    preview.show(store, changes, answer);
+    preview.show(store, changes, answer, dryRun);
     if (!inSteps && dryRun) {
       changes
           .order()
@@ -224,6 +239,9 @@ public final class ApplyOptions {
       changes.order().requireOneRevision();
     }
     report(answer.findings());
+    if (!dryRun) {
+      beforeWriting.accept(store, answer.plan());
+    }
   }
 
   private void report(List<Preview.Finding> findings) {

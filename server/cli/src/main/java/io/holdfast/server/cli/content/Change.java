@@ -10,6 +10,7 @@ import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Value;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.server.cli.plan.SecretKeys;
+import io.holdfast.server.cli.rpc.KeyContent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,11 @@ public record Change(Bytes key, Optional<KeyContent> before, Optional<KeyContent
         OptionalLong.empty());
   }
 
+  /** Returns the lines of the value that differ. */
+  public String difference(boolean masked) {
+    return LineDifference.of(before.map(KeyContent::value), after.map(KeyContent::value), masked);
+  }
+
   public List<Operation> operations() {
     List<Operation> operations = new ArrayList<>();
     if (after.isEmpty()) {
@@ -91,7 +97,7 @@ public record Change(Bytes key, Optional<KeyContent> before, Optional<KeyContent
    * Returns whether the key is rewritten with the same content. That makes it newer than another
    * key that sets the same property, so that its value takes precedence.
    */
-  boolean keepsContent() {
+  public boolean keepsContent() {
     return before.isPresent() && after.filter(before.get()::sameAs).isPresent();
   }
 

@@ -14,14 +14,12 @@ import io.holdfast.driver.TxnRequest;
 import io.holdfast.driver.TxnResult;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollouts;
-import io.holdfast.server.cli.Output;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.rpc.KeyContent;
+import io.holdfast.server.cli.text.TerminalText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -85,25 +83,20 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
     return all.isEmpty();
   }
 
-  /** Prints each key and the lines of its value that differ. */
-  void show(Predicate<Change> masked) {
-    all.forEach(change -> show(change, "", masked));
-    spared.forEach(change -> show(change, " (goes with a lease: left alone)", masked));
+  /** Returns a text for each key, with the lines of its value that differ. */
+  Stream<String> differences(Predicate<Change> masked) {
+    return Stream.concat(
+        all.stream().map(change -> difference(change, "", masked)),
+        spared.stream()
+            .map(change -> difference(change, " (goes with a lease: left alone)", masked)));
   }
 
-  private static void show(Change change, String remark, Predicate<Change> masked) {
-    Optional<Bytes> before = change.before().map(KeyContent::value);
-    Optional<Bytes> after = change.after().map(KeyContent::value);
-    String lines;
-    if (change.keepsContent()) {
-      lines = "  (written again unchanged)\n";
-    } else {
-      lines =
-          masked.test(change)
-              ? LineDifference.masked(before, after)
-              : LineDifference.of(before, after);
-    }
-    Output.print(TerminalText.line(change.key().asUtf8()) + remark + "\n" + lines);
+  private static String difference(Change change, String remark, Predicate<Change> masked) {
+    String lines =
+        change.keepsContent()
+            ? "  (written again unchanged)\n"
+            : change.difference(masked.test(change));
+    return TerminalText.line(change.key().asUtf8()) + remark + "\n" + lines;
   }
 
   /**
@@ -178,9 +171,7 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
       throw failed;
     }
     if (!applied.conflicts().isEmpty()) {
-      throw conflict(
-          applied.conflicts().stream().map(key -> TerminalText.line(key.asUtf8())).toList(),
-          progress);
+      throw conflict(applied.conflicts().stream().map(Bytes::asUtf8).toList(), progress);
     }
     return OptionalLong.of(applied.revision());
   }
@@ -225,7 +216,7 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
         + " of "
         + keys(all.size())
         + " were changed, up to "
-        + TerminalText.line(all.get(done - 1).key().asUtf8())
+        + all.get(done - 1).key().asUtf8()
         + " at revision "
         + revision
         + "; the others were not";
@@ -277,15 +268,14 @@ public record Changes(List<Change> all, List<Change> spared, WriteOrder order) {
           ((RangeResult) result.results().get(i))
               .keyValues().stream().findFirst().map(one -> one.modRevision()).orElse(0L);
       if (found != expected) {
-        changed.add(TerminalText.line(changes.get(i).key().asUtf8()));
+        changed.add(changes.get(i).key().asUtf8());
       }
     }
     return conflict(changed, progress);
   }
 
   private static CommandFailure conflict(List<String> changed, String progress) {
-    return new CommandFailure(
-            ExitCodes.FAILED,
+    return CommandFailure.failed(
             "conflict: another client modified " + String.join(", ", changed),
             "Review the current values and retry.")
         .withOutcome(progress + ".");

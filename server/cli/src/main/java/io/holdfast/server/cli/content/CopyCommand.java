@@ -8,15 +8,22 @@ import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
-import io.holdfast.server.cli.access.ExitCodes;
-import io.holdfast.server.cli.application.Promotion;
 import io.holdfast.server.cli.plan.RevealHint;
+import io.holdfast.server.cli.rpc.KeyContent;
+import io.holdfast.server.cli.rpc.Promotion;
+import io.holdfast.server.cli.text.Notes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -27,13 +34,12 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast copy}: copies a folder to another folder. */
 @Command(
     name = "copy",
-    description = "Copy a folder to another folder and show the changes.",
+    description = "Copy a folder to another folder, without its secrets, and show the changes.",
     footer = {
       "",
       "Examples:",
       "  holdfast copy staging/shop production/shop --dry-run     # preview the changes",
-      "  holdfast copy staging/shop production/shop --replace     # make the"
-          + " folders identical",
+      "  holdfast copy staging/shop production/shop --replace     # also delete other keys",
       "  holdfast copy config/shop,staging config/shop,prod --draft release-42"
     })
 public final class CopyCommand implements Comparison {
@@ -54,8 +60,11 @@ public final class CopyCommand implements Comparison {
   @Option(
       names = "--draft",
       paramLabel = "name",
-      description = "Promote a layer: create a draft instead of writing, and leave out secrets.")
+      description = "Promote a layer: create a draft instead of writing.")
   private String draft;
+
+  @Option(names = "--with-secrets", description = "Also copy, overwrite and delete secrets.")
+  private boolean withSecrets;
 
   @Override
   public ApplyOptions undertaking() {
@@ -75,6 +84,11 @@ public final class CopyCommand implements Comparison {
       }
       if (inSteps.isGiven()) {
         throw CommandFailure.usage("a draft is one revision", "Omit --in-steps or --draft.");
+      }
+      if (withSecrets) {
+        throw CommandFailure.usage(
+            "a promotion never has secrets",
+            "Omit --with-secrets, and propose them with holdfast draft create --set.");
       }
       return connection
           .access()
@@ -101,10 +115,11 @@ public final class CopyCommand implements Comparison {
    */
   private void promote(Connection store, Folder source, Folder target) {
     Promotion promotion =
-        new Promotion(store, source.path(), target.path(), undertaking.root(), replace);
+        Promotion.of(store, source.path(), target.path(), undertaking.root(), replace);
     StoredFolders stored =
         new StoredFolders()
             .read(store, source, promotion.revision())
+            .with(LastingValues.read(store, List.of(source.path())))
             .readWithLayer(store, target, undertaking.layers(), promotion.revision());
     List<Change> all = new ArrayList<>();
     promotion
@@ -118,30 +133,55 @@ public final class CopyCommand implements Comparison {
             .map(key -> new Change(key, stored.get(key), Optional.ofNullable(offered.get(key))))
             .toList();
     noteProfileLayers(store, source, target);
-    for (String key : promotion.secretKeys()) {
-      Notes.print(spec, key + " holds a secret and is left out; set it separately if it is needed");
-    }
+    noteSecrets(promotion.secretKeys(), "set it separately if it is needed", all.isEmpty());
     promotion.warnings().forEach(text -> Notes.print(spec, "warning: " + text));
-    if (all.isEmpty() && !promotion.secretKeys().isEmpty()) {
-      Notes.print(spec, "if one is no secret, declare it with holdfast schema secrets --ordinary");
-      Notes.print(spec, RevealHint.UNMASK);
-    }
     WriteOrder order =
         new WriteOrder(Map.of(), List.of(), promotion.notes(), promotion.orderConflict());
     undertaking.propose(store, draft, promotion, new Changes(all, spared, order));
   }
 
-  private Changes changes(Connection store, Folder source, Folder target) {
-    SortedMap<Bytes, KeyContent> wanted =
-        new StoredFolders().read(store, source, 0).within(source, target);
-    if (wanted.isEmpty()) {
-      throw new CommandFailure(ExitCodes.FAILED, "there are no keys under " + source.path(), "");
+  private void noteSecrets(Collection<String> keys, String remedy, boolean nothingElse) {
+    keys.forEach(key -> Notes.print(spec, key + " holds a secret and is left out; " + remedy));
+    if (nothingElse && !keys.isEmpty()) {
+      Notes.print(spec, "if one is no secret, declare it with holdfast schema secrets --ordinary");
+      Notes.print(spec, RevealHint.UNMASK);
     }
-    StoredFolders now = new StoredFolders().readWithLayer(store, target, undertaking.layers(), 0);
+  }
+
+  private Changes changes(Connection store, Folder source, Folder target) {
+    if (undertaking.comparesOnly()) {
+      return changes(store, source, target, new LastingValues(new TreeMap<>()));
+    }
+    return LastingValues.around(
+        store, List.of(source.path()), lasting -> changes(store, source, target, lasting));
+  }
+
+  private Changes changes(Connection store, Folder source, Folder target, LastingValues lasting) {
+    boolean omitsSecrets = !withSecrets && !undertaking.comparesOnly();
+    Optional<Promotion> promotion =
+        omitsSecrets
+            ? Promotion.ifPossible(store, source.path(), target.path(), undertaking.root(), replace)
+            : Optional.empty();
+    long revision = promotion.map(Promotion::revision).orElse(0L);
+    SortedMap<Bytes, KeyContent> wanted =
+        new StoredFolders().read(store, source, revision).with(lasting).within(source, target);
+    if (wanted.isEmpty()) {
+      throw CommandFailure.failed("there are no keys under " + source.path(), "");
+    }
+    StoredFolders now =
+        new StoredFolders().readWithLayer(store, target, undertaking.layers(), revision);
     List<Change> spared = now.spareLeased(wanted);
     Map<Octets, StoredValue> stored = now.values();
     Map<Octets, StoredValue> kept = new HashMap<>(stored);
-    kept.keySet().removeIf(key -> replace && target.contains(key));
+    Set<String> secrets =
+        omitsSecrets
+            ? promotion
+                .<Set<String>>map(one -> new TreeSet<>(one.secretKeys()))
+                .orElseGet(() -> secrets(store, source, target, wanted, now.within(target, target)))
+            : Set.of();
+    wanted.keySet().removeIf(key -> secrets.contains(key.asUtf8()));
+    kept.keySet()
+        .removeIf(key -> replace && target.contains(key) && !secrets.contains(key.toString()));
     Layers layers =
         undertaking.layers().or(key -> layerInSource(key, source.path(), target.path()));
     Map<Octets, StoredValue> promised =
@@ -149,7 +189,49 @@ public final class CopyCommand implements Comparison {
     KeyUpdate.warningIfLayer(stored, promised, layers, target.path())
         .ifPresent(note -> Notes.print(spec, note));
     noteProfileLayers(store, source, target);
-    return now.changes(KeyUpdate.replacing(stored, promised, layers)).sparing(spared);
+    promotion
+        .map(Promotion::warnings)
+        .orElseGet(lasting::notes)
+        .forEach(note -> Notes.print(spec, "warning: " + note));
+    Changes changes = now.changes(KeyUpdate.replacing(stored, promised, layers)).sparing(spared);
+    noteSecrets(secrets, "--with-secrets includes it", changes.isEmpty());
+    return changes;
+  }
+
+  /**
+   * Returns the target keys that a promotion would leave out, for folders that the store cannot
+   * promote: those that would change, and whose property is a secret in either folder.
+   */
+  private Set<String> secrets(
+      Connection store,
+      Folder source,
+      Folder target,
+      SortedMap<Bytes, KeyContent> wanted,
+      SortedMap<Bytes, KeyContent> present) {
+    int common = Bytes.utf8(target.path()).length();
+    UnaryOperator<Bytes> origin = key -> source.key(key.dropFirst(common));
+    Map<Bytes, KeyContent> values = new TreeMap<>(present);
+    values.putAll(wanted);
+    Set<Bytes> keys = Set.copyOf(values.keySet());
+    keys.forEach(key -> values.putIfAbsent(origin.apply(key), values.get(key)));
+    Set<String> found = SecretValues.among(store, values, undertaking.root());
+    found.addAll(SecretValues.among(store, present, undertaking.root()));
+    Layers layers = undertaking.layers();
+    Set<String> groups =
+        keys.stream()
+            .filter(
+                key -> found.contains(key.asUtf8()) || found.contains(origin.apply(key).asUtf8()))
+            .map(key -> layers.groupOf(key.asUtf8()))
+            .collect(Collectors.toSet());
+    return keys.stream()
+        .filter(
+            key ->
+                wanted.containsKey(key)
+                    ? !present.containsKey(key) || !present.get(key).sameAs(wanted.get(key))
+                    : replace)
+        .map(Bytes::asUtf8)
+        .filter(key -> groups.contains(layers.groupOf(key)))
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   private void noteProfileLayers(Connection store, Folder source, Folder target) {

@@ -11,8 +11,9 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.plan.PublishedDialects;
+import io.holdfast.server.cli.rpc.KeyContent;
+import io.holdfast.server.cli.text.Notes;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -73,31 +74,31 @@ public final class DraftSource {
     if (literal && set.isEmpty()) {
       throw CommandFailure.usage("--literal needs --set", "It does not apply to a file.");
     }
-    List<ImportPlan> plans = new ArrayList<>();
-    if (file != null) {
-      plans.add(
-          ImportedFile.read(
-              file,
-              Folder.of(target),
-              fileOptions.forFile(file).withReplace(prune, prune).withRoot(root(target))));
-    }
-    if (!set.isEmpty()) {
-      plans.add(planOfSet(target));
-    }
+    Function<String, ImportOptions> options =
+        name -> fileOptions.forFile(name).withRoot(root(target));
+    Optional<ImportedFiles> files =
+        Optional.ofNullable(file)
+            .map(name -> new ImportedFiles(name, Folder.of(target), options, prune, prune));
+    Optional<ImportPlan> ofSet = set.isEmpty() ? Optional.empty() : Optional.of(planOfSet(target));
     return store -> {
       SortedMap<Bytes, Change> byKey = new TreeMap<>();
-      for (ImportPlan plan : plans) {
-        add(plan, ImportCommand.stored(plan, access, store), byKey);
+      if (files.isPresent()) {
+        Changes ofFiles = files.get().changes(access, store, this::note);
+        ofFiles.order().requireOneRevision();
+        ofFiles.order().notes().forEach(this::note);
+        ofFiles.all().forEach(change -> byKey.put(change.key(), change));
       }
-      if (file != null) {
-        plans.get(0).notes().forEach(text -> note(ImportedFile.label(file) + ": " + text));
-      }
+      ofSet.ifPresent(
+          plan ->
+              ImportedFiles.add(
+                  plan, ImportCommand.stored(plan, access, store), byKey, this::note));
       Folder layer = layer(target);
       for (String assignment : set) {
         String[] parts = assignment.split("=", 2);
         String key = layer.path() + parts[0];
         StoredExpressions.check(key, parts[1], literal, this::note);
         if (!literal) {
+          ExpandedSecrets.refuseEscapes(store, key, Bytes.utf8(parts[1]), "--literal", this::note);
           ExpandedSecrets.check(store, key, Bytes.utf8(parts[1]), "--literal", this::note);
         }
       }
@@ -114,24 +115,6 @@ public final class DraftSource {
       changes.spared().forEach(one -> note(one.key().asUtf8() + " has a lease and is left alone"));
       return changes.all().stream().map(Change::conditional).toList();
     };
-  }
-
-  /**
-   * Adds the puts and deletes of an import to {@code byKey}, the draft's changes so far. The import
-   * is compared with the stored keys as they would be after those earlier changes.
-   */
-  private void add(ImportPlan plan, StoredFolders stored, Map<Bytes, Change> byKey) {
-    Changes changes = stored.after(byKey.values()).changes(plan);
-    changes.order().requireOneRevision();
-    changes.order().notes().forEach(this::note);
-    for (Change change : changes.all()) {
-      Optional<KeyContent> before = byKey.getOrDefault(change.key(), change).before();
-      if (before.isEmpty() && change.after().isEmpty()) {
-        byKey.remove(change.key());
-      } else {
-        byKey.put(change.key(), new Change(change.key(), before, change.after()));
-      }
-    }
   }
 
   private static String root(String target) {
@@ -181,6 +164,7 @@ public final class DraftSource {
               .withDialect(fileOptions.dialect().orElse(null))
               .withLiteral(literal)
               .withAsWritten(true)
+              .withAllProperties(true)
               .withStoredSpellings(true));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -203,12 +187,18 @@ public final class DraftSource {
             String property = PropertyName.of(path.asUtf8()).map(dialect::visible).orElse("");
             if (property.equals(wanted)
                 || (property.startsWith(wanted + "[") && path.asUtf8().contains("["))) {
+              if (held.hasLeaseHolder()) {
+                throw CommandFailure.failed(
+                    "cannot unset " + name + ": its key has a lease",
+                    "Stop the program that holds it, or run holdfast lease revoke "
+                        + Long.toHexString(held.leaseId())
+                        + ".");
+              }
               deletions.add(new Change(layer.key(path), Optional.of(held), Optional.empty()));
             }
           });
       if (deletions.size() == before) {
-        throw new CommandFailure(
-            ExitCodes.FAILED,
+        throw CommandFailure.failed(
             "no key under " + layer.path() + " sets " + name,
             "See holdfast config show for its layer. To change a document, use --file --document.");
       }

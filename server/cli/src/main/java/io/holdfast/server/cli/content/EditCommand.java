@@ -8,19 +8,24 @@ import io.holdfast.formats.exporting.Export.Style;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportOptions.Format;
 import io.holdfast.formats.importing.ImportOptions.Names;
+import io.holdfast.formats.importing.ImportPlan;
+import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.platform.ChildProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -40,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "",
       "The file has one key per line; deleting a line deletes the key. The changes"
           + " are applied in one revision, which fails if another client has modified"
-          + " one of the changed keys."
+          + " one of the changed keys. Secrets are in the file only with --reveal."
     })
 public final class EditCommand implements Callable<Integer> {
   @Mixin private ConnectionOptions connection;
@@ -65,11 +70,18 @@ public final class EditCommand implements Callable<Integer> {
   private int edit(
       Connection store, Folder folder, Function<HoldfastException, CommandFailure> explain) {
     StoredFolders now = new StoredFolders().read(store, folder, 0);
-    String text;
+    Set<String> secrets =
+        undertaking.preview().reveals() ? Set.of() : now.secrets(store, undertaking.root());
+    SortedMap<Octets, StoredValue> shown = now.values();
+    shown.keySet().removeIf(key -> secrets.contains(key.toString()));
+    String text =
+        secrets.isEmpty()
+            ? ""
+            : "# The keys with secrets are left out, and stay as they are. To edit them, add --reveal.\n";
     try {
-      text = new Export(folder.path(), Style.FLAT, Syntax.YAML, false).write(now.values());
+      text += new Export(folder.path(), Style.FLAT, Syntax.YAML, false).write(shown);
     } catch (IllegalArgumentException unfit) {
-      throw new CommandFailure(ExitCodes.FAILED, unfit.getMessage(), "");
+      throw CommandFailure.failed(unfit.getMessage(), "");
     }
     try {
       Path file =
@@ -78,7 +90,7 @@ public final class EditCommand implements Callable<Integer> {
       Files.writeString(file, text);
       open(file);
       try {
-        apply(store, folder, now, file);
+        apply(store, folder, now, secrets, file);
       } catch (HoldfastException failed) {
         throw kept(file, Changes.exceedsTransaction(failed) ? tooMuch() : explain.apply(failed));
       } catch (CommandFailure failed) {
@@ -91,7 +103,8 @@ public final class EditCommand implements Callable<Integer> {
     }
   }
 
-  private void apply(Connection store, Folder folder, StoredFolders now, Path file) {
+  private void apply(
+      Connection store, Folder folder, StoredFolders now, Set<String> secrets, Path file) {
     ImportOptions asWritten =
         new ImportOptions("")
             .withFormat(Format.YAML)
@@ -100,13 +113,15 @@ public final class EditCommand implements Callable<Integer> {
             .withWording(remedy -> Optional.empty())
             .withReplace(true, false)
             .withRoot(undertaking.root().orElse(null));
-    undertaking.runAtOnce(
-        store, now.changes(ImportedFile.read(file.toString(), folder, asWritten)));
+    ImportPlan edited = ImportedFile.read(file.toString(), folder, asWritten);
+    // A secret that the file lacks is not deleted, but the user may have added a line that sets it.
+    Set<String> untouched = new HashSet<>(secrets);
+    new StoredFolders().changes(edited).all().forEach(one -> untouched.remove(one.key().asUtf8()));
+    undertaking.runAtOnce(store, now.without(untouched).changes(edited));
   }
 
   private static CommandFailure tooMuch() {
-    return new CommandFailure(
-        ExitCodes.FAILED,
+    return CommandFailure.failed(
         "the changes do not fit in one transaction (--max-txn-ops,"
             + " --max-request-bytes); nothing was changed",
         "To apply them in several transactions, run holdfast import FOLDER FILE"
@@ -132,8 +147,7 @@ public final class EditCommand implements Callable<Integer> {
     Process process = ChildProcesses.shell(editor, file.toString()).inheritIO().start();
     int code = process.onExit().join().exitValue();
     if (code != 0) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
+      throw CommandFailure.failed(
           "the editor " + editor + " exited with code " + code + "; nothing was changed",
           "Your edits are saved in "
               + file

@@ -5,6 +5,8 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.Literals;
 import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.plan.SecretKeys;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +27,7 @@ public final class ExpandedSecrets {
    */
   public static void check(
       Connection store, String key, Bytes value, String option, Consumer<String> notes) {
-    if (!Literals.isExpanded(value.asUtf8())
-        || StoredDocument.of(key, Optional.empty()).isPresent()) {
-      return;
-    }
-    List<KeyChange> written = List.of(KeyChange.put(key, value.asUtf8()));
-    if (SecretKeys.among(store, List.of(written), Optional.empty(), notes).contains(key)) {
+    if (isExpandedSecret(store, key, value.asUtf8(), notes)) {
       notes.accept(
           "warning: "
               + key
@@ -38,5 +35,31 @@ public final class ExpandedSecrets {
               + " reference, an escape or an expression; to give them exactly this text, use "
               + option);
     }
+  }
+
+  /**
+   * Refuses a secret of an application whose only special syntax is an escape, as in {@code
+   * pa$$word}. Without a reference, no value needs one. Call it before the write.
+   */
+  public static void refuseEscapes(
+      Connection store, String key, Bytes value, String option, Consumer<String> notes) {
+    String text = value.asUtf8();
+    if (Layer.of(key).isPresent()
+        && !text.contains("${")
+        && !text.contains("#{")
+        && isExpandedSecret(store, key, text, notes)) {
+      throw CommandFailure.usage(
+          key + " looks like a secret, and SmallRye Config would drop a character next to its $",
+          "To give applications exactly this text, use " + option + ".");
+    }
+  }
+
+  private static boolean isExpandedSecret(
+      Connection store, String key, String text, Consumer<String> notes) {
+    if (!Literals.isExpanded(text) || StoredDocument.of(key, Optional.empty()).isPresent()) {
+      return false;
+    }
+    List<KeyChange> written = List.of(KeyChange.put(key, text));
+    return SecretKeys.among(store, List.of(written), Optional.empty(), notes).contains(key);
   }
 }

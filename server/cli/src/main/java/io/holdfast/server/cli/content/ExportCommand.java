@@ -8,16 +8,19 @@ import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.exporting.Export.Style;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.parse.Syntax;
-import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
-import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.plan.DialectOption;
 import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.PrintedSecrets;
 import io.holdfast.server.cli.plan.PublishedDialects;
+import io.holdfast.server.cli.text.Notes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,13 +38,16 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  holdfast export config/shop > shop.yaml",
       "  holdfast export config/shop --style application > application.yaml",
-      "  holdfast export config --style exact --format json > config.json",
-      "  holdfast export \"\" --rev 120000                  # all keys at an" + " earlier revision"
+      "  holdfast export config --style exact --format json --reveal > config.json",
+      "  holdfast export \"\" --rev 120000                  # all keys at an" + " earlier revision",
+      "",
+      "If the folder has secrets, add --reveal or --no-secrets."
     })
 public final class ExportCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
   @Mixin private DialectOption dialect;
+  @Mixin private PrintedSecrets secrets;
 
   @Parameters(
       paramLabel = "FOLDER",
@@ -93,7 +99,7 @@ public final class ExportCommand implements Callable<Integer> {
       export = new Export(wanted.path(), style, syntax, !noProfiles);
       prefixes = export.prefixes(profiles);
     } catch (IllegalArgumentException unfit) {
-      throw new CommandFailure(ExitCodes.USAGE, unfit.getMessage(), "");
+      throw CommandFailure.usage(unfit.getMessage(), "");
     }
     Access access = connection.access();
     return access.use(
@@ -104,7 +110,22 @@ public final class ExportCommand implements Callable<Integer> {
               .filter(any -> !profiles.isEmpty())
               .ifPresent(
                   target -> Plans.requireProfiles(store, ApplicationKeys.of(target), profiles));
-          StoredFolders stored = read(access, store, prefixes);
+          StoredFolders stored = readLasting(access, store, prefixes);
+          if (stored.isEmpty() && !wanted.path().isEmpty()) {
+            throw CommandFailure.failed("there are no keys under " + wanted.path(), "");
+          }
+          if (!secrets.areRevealed()) {
+            Set<String> found = stored.secrets(store, Optional.empty());
+            secrets.requireOmissionOf(List.copyOf(found));
+            found.forEach(key -> Notes.print(spec, key + " holds a secret and is left out"));
+            stored.without(found);
+            for (String key : stored.removeRestOfLists(found, wanted)) {
+              Notes.print(spec, key + " is left out, as its list holds a secret");
+            }
+          }
+          if (style == Style.FLAT) {
+            stored.withoutEmptyLayerKey(wanted.path());
+          }
           export.withDialect(
               dialect
                   .given()
@@ -114,7 +135,7 @@ public final class ExportCommand implements Callable<Integer> {
                               .schemaTarget()
                               .flatMap(
                                   target -> new PublishedDialects(store).of(target).published())));
-          print(export, stored, wanted);
+          print(export, stored);
           List<String> left =
               style == Style.APPLICATION ? List.of() : wanted.profileLayers(store, revision);
           if (!left.isEmpty()) {
@@ -125,6 +146,19 @@ public final class ExportCommand implements Callable<Integer> {
                     + " are not in this file; --style application includes them");
           }
           return 0;
+        });
+  }
+
+  private StoredFolders readLasting(Access access, Connection store, List<String> prefixes) {
+    if (revision > 0) {
+      return read(access, store, prefixes);
+    }
+    return LastingValues.around(
+        store,
+        prefixes,
+        lasting -> {
+          lasting.notes().forEach(note -> Notes.print(spec, note));
+          return read(access, store, prefixes).with(lasting);
         });
   }
 
@@ -156,18 +190,11 @@ public final class ExportCommand implements Callable<Integer> {
     return stored;
   }
 
-  private void print(Export export, StoredFolders stored, Folder wanted) {
+  private void print(Export export, StoredFolders stored) {
     try {
       Output.print(export.write(stored.values()));
     } catch (IllegalArgumentException unfit) {
-      throw new CommandFailure(ExitCodes.FAILED, unfit.getMessage(), "");
-    }
-    if (stored.isEmpty()) {
-      Notes.print(
-          spec,
-          wanted.path().isEmpty()
-              ? "the store has no keys"
-              : "there are no keys under " + wanted.path());
+      throw CommandFailure.failed(unfit.getMessage(), "");
     }
     export.notes().forEach(note -> Notes.print(spec, note));
   }

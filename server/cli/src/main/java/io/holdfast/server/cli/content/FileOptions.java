@@ -6,7 +6,6 @@ import io.holdfast.formats.importing.ImportOptions.Names;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.text.Remedy;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.plan.DialectOption;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -46,7 +45,7 @@ public final class FileOptions {
       paramLabel = "name",
       description =
           "Profile of the file; '' for none. Default: from the name, such as dev for"
-              + " application-dev.yaml.")
+              + " application-dev.yaml. With this option, the files beside it are not read.")
   private String profile;
 
   @Option(
@@ -125,7 +124,7 @@ public final class FileOptions {
           .withAsWritten(asWritten)
           .withWording(this::flag);
     } catch (IllegalArgumentException invalid) {
-      throw new CommandFailure(ExitCodes.USAGE, invalid.getMessage(), "");
+      throw CommandFailure.usage(invalid.getMessage(), "");
     }
   }
 }

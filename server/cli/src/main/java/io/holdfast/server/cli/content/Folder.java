@@ -2,15 +2,15 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.KeyValue;
 import io.holdfast.driver.RangeRequest;
-import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.Action;
+import io.holdfast.server.cli.access.Denial;
+import io.holdfast.server.cli.rpc.KeyContent;
 import io.holdfast.server.reserved.CompanionKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,6 +85,11 @@ public record Folder(String path, KeyRange range) {
     }
   }
 
+  /** Returns whether there is a key at the given revision or, for 0, the latest. */
+  public boolean hasKeys(Connection store, long revision) {
+    return !store.range(at(range, revision).keysOnly().limit(1)).keyValues().isEmpty();
+  }
+
   private static RangeRequest at(KeyRange keys, long revision) {
     return revision > 0 ? RangeRequest.of(keys).atRevision(revision) : RangeRequest.of(keys);
   }
@@ -93,7 +98,7 @@ public record Folder(String path, KeyRange range) {
    * Combines each value with its content type, which is stored in a companion key. The result is
    * indexed by the key's name relative to this folder.
    */
-  SortedMap<Bytes, KeyContent> contents(Stream<KeyValue> keyValues) {
+  public SortedMap<Bytes, KeyContent> contents(Stream<KeyValue> keyValues) {
     Map<Bytes, KeyValue> types = new TreeMap<>();
     SortedMap<Bytes, KeyContent> found = new TreeMap<>();
     int common = Bytes.utf8(path).length();
@@ -130,23 +135,18 @@ public record Folder(String path, KeyRange range) {
    * @param revision the revision to read at; 0 for the latest
    */
   List<String> profileLayers(Connection store, long revision) {
-    Optional<ProfileLayers> layers = ProfileLayers.of(path, Optional.empty());
-    if (layers.isEmpty()) {
-      return List.of();
-    }
-    RangeRequest request = RangeRequest.of(KeyRange.prefix(layers.get().prefix())).keysOnly();
-    try (Stream<KeyValue> keys =
-        store.stream(revision > 0 ? request.atRevision(revision) : request)) {
+    return ProfileLayers.of(path, Optional.empty())
+        .flatMap(layers -> Denial.toEmpty(() -> layersUnder(store, layers.prefix(), revision)))
+        .orElse(List.of());
+  }
+
+  private List<String> layersUnder(Connection store, String prefix, long revision) {
+    try (Stream<KeyValue> keys = store.stream(at(KeyRange.prefix(prefix), revision).keysOnly())) {
       return keys.map(pair -> pair.key().asUtf8())
           .map(key -> key.substring(0, key.indexOf('/', path.length()) + 1))
           .filter(layer -> !layer.isEmpty())
           .distinct()
           .toList();
-    } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
-        throw failed;
-      }
-      return List.of();
     }
   }
 

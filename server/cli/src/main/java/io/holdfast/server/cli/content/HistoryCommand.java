@@ -1,19 +1,15 @@
 package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
-import io.holdfast.driver.Connection;
-import io.holdfast.driver.rollout.KeyChange;
-import io.holdfast.driver.rollout.Value;
-import io.holdfast.server.cli.Output;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.MemberHttpClient;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.plan.RevealHint;
-import io.holdfast.server.cli.plan.SecretKeys;
+import io.holdfast.server.cli.text.Notes;
+import io.holdfast.server.cli.text.TerminalText;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URLEncoder;
@@ -23,7 +19,6 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,7 +59,7 @@ public final class HistoryCommand implements Callable<Integer> {
               + " json shows each version in full.")
   private Form form;
 
-  @Option(names = "--reveal", description = "Print the values of secrets. JSON always has them.")
+  @Option(names = "--reveal", description = "Print the values of secrets.")
   private boolean reveal;
 
   @Parameters(paramLabel = "KEY", description = "The key, which may have been deleted.")
@@ -84,55 +79,40 @@ public final class HistoryCommand implements Callable<Integer> {
       next = page.getString("next");
     }
     if (versions.isEmpty()) {
-      throw new CommandFailure(ExitCodes.FAILED, "no such key in the retained history: " + key, "");
+      throw CommandFailure.failed("no such key in the retained history: " + key, "");
     }
     Collections.reverse(versions);
-    if (form == Form.json) {
-      JsonObject answer = new JsonObject().put("key", key).put("versions", new JsonArray(versions));
-      Output.print(answer.encode() + "\n");
-      return 0;
+    return form == Form.json ? printJson(versions) : print(versions);
+  }
+
+  /** A value that the member has not classified counts as a secret. */
+  private static boolean isSecret(JsonObject version) {
+    return version.getBoolean("secret", value(version).isPresent());
+  }
+
+  private int printJson(List<JsonObject> versions) {
+    for (JsonObject version : versions) {
+      if (!reveal && isSecret(version)) {
+        List.of("value", "valueBase64", "masks").forEach(version::remove);
+        version.put("secret", true);
+      }
     }
-    if (reveal || versions.stream().anyMatch(one -> one.containsKey("secret"))) {
-      return print(versions, false);
-    }
-    return access.use(action, store -> print(versions, isSecret(store, versions)));
+    JsonObject answer = new JsonObject().put("key", key).put("versions", new JsonArray(versions));
+    Output.print(answer.encode() + "\n");
+    return 0;
   }
 
-  /**
-   * Returns whether any version of the key is a secret, by previewing its write. Members of earlier
-   * releases do not mark secrets in the history itself.
-   */
-  private boolean isSecret(Connection store, List<JsonObject> versions) {
-    List<List<KeyChange>> revisions =
-        versions.stream()
-            .map(one -> List.of(new KeyChange(Bytes.utf8(key), typed(one), OptionalLong.empty())))
-            .distinct()
-            .toList();
-    return SecretKeys.among(store, revisions, Optional.empty(), note -> Notes.print(spec, note))
-        .contains(key);
-  }
-
-  private static Optional<Value> typed(JsonObject version) {
-    Optional<Bytes> type = Optional.ofNullable(version.getString("contentType")).map(Bytes::utf8);
-    return value(version).map(bytes -> new Value(bytes, type));
-  }
-
-  private int print(List<JsonObject> versions, boolean secret) {
+  private int print(List<JsonObject> versions) {
     boolean anyMasked = false;
     for (int i = 0; i < versions.size(); i++) {
       JsonObject version = versions.get(i);
       JsonObject previous = i + 1 < versions.size() ? versions.get(i + 1) : new JsonObject();
       Optional<Bytes> before = value(previous);
       Optional<Bytes> after = value(version);
-      boolean masked =
-          !reveal
-              && (version.getBoolean("secret", secret) || previous.getBoolean("secret", secret));
+      boolean masked = !reveal && (isSecret(version) || isSecret(previous));
       anyMasked |= masked;
       Output.print(
-          title(version)
-              + (masked && !before.equals(after)
-                  ? LineDifference.masked(before, after)
-                  : LineDifference.of(before, after)));
+          title(version) + LineDifference.of(before, after, masked && !before.equals(after)));
     }
     if (anyMasked) {
       Notes.print(spec, RevealHint.TEXT);

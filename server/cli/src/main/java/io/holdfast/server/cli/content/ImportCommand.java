@@ -5,6 +5,7 @@ import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
+import io.holdfast.driver.RangeRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.formats.importing.ImportPlan;
 import io.holdfast.formats.keys.Dialect;
@@ -14,10 +15,16 @@ import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.PublishedDialects;
+import io.holdfast.server.cli.rpc.ApplicationNames;
+import io.holdfast.server.cli.text.Notes;
+import io.holdfast.server.cli.text.TerminalText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,8 +46,8 @@ import picocli.CommandLine.Spec;
       "  holdfast import config/shop shop.yaml --replace           # deletes keys"
           + " not in the file",
       "",
-      "Applications get the same properties as from the file. Profile sections go"
-          + " to the profile's layer, and a list replaces the stored list. Up to 10,000"
+      "Applications get the same properties as from the file. Profile sections, and the profile"
+          + " files beside it, go to the profile's layer, and a list replaces the stored list. Up to 10,000"
           + " keys and 8 MiB are written in one revision. A key that another"
           + " client modifies during the import is not overwritten."
     })
@@ -69,8 +76,11 @@ public final class ImportCommand implements Comparison {
 
   @Option(
       names = "--replace-profiles",
-      description = "Like --replace, but also in the layers of the file's profile sections.")
+      description = "Like --replace, but also in the layers of the profile sections and files.")
   private boolean replaceProfiles;
+
+  @Option(names = "--yes", description = "Change the values of running instances without asking.")
+  private boolean confirmed;
 
   @Option(
       names = "--saved-values",
@@ -91,14 +101,20 @@ public final class ImportCommand implements Comparison {
     if (savedValues) {
       return importSavedValues(access);
     }
-    ImportPlan plan =
-        ImportedFile.read(
+    ImportedFiles files =
+        new ImportedFiles(
             file,
             Folder.of(folder),
-            fileOptions
-                .forFile(file)
-                .withReplace(replace, replaceProfiles)
-                .withRoot(undertaking.root().orElse(null)));
+            name -> fileOptions.forFile(name).withRoot(undertaking.root().orElse(null)),
+            replace,
+            replaceProfiles);
+    ImportPlan plan = files.plan();
+    if (!confirmed) {
+      undertaking.beforeWriting(RunningValues::confirm);
+    }
+    if (!undertaking.isDryRun()) {
+      undertaking.preview().summarizeImportInto(Folder.of(folder));
+    }
     List<Folder> targets = plan.folders().stream().map(Folder::of).toList();
     undertaking.afterWriting(store -> recordDialect(plan, store));
     return undertaking.runInSteps(
@@ -106,11 +122,15 @@ public final class ImportCommand implements Comparison {
         access,
         writing(targets),
         store -> {
-          Changes changes = changes(plan, access, store);
+          requireFolder(store);
+          Consumer<String> notes = note -> Notes.print(spec, note);
+          Changes changes =
+              undertaking.comparesOnly()
+                  ? files.changes(access, store, notes)
+                  : files.lastingChanges(access, store, notes);
           if (plan.dialect() == Dialect.SPRING || fileOptions.dialect().isPresent()) {
             undertaking.preview().assume(plan.dialect());
           }
-          plan.notes().forEach(note -> Notes.print(spec, ImportedFile.label(file) + ": " + note));
           return changes;
         });
   }
@@ -131,6 +151,31 @@ public final class ImportCommand implements Comparison {
             target ->
                 dialects.record(
                     Map.of(target, Dialect.SPRING), false, note -> Notes.print(spec, note)));
+  }
+
+  /** Refuses the name of an application in place of a folder that does not exist. */
+  private void requireFolder(Connection store) {
+    String name = Folder.of(folder).path().split("[,/]", -1)[0];
+    String layer = Layer.DEFAULT_ROOT + Folder.of(folder).path();
+    if (undertaking.root().isEmpty()
+        && Layer.isName(folder.replaceFirst(",", "").replaceFirst("/$", ""))
+        && store
+            .range(RangeRequest.of(Folder.of(folder).range()).keysOnly().limit(1))
+            .keyValues()
+            .isEmpty()
+        && Plans.ifAvailable(() -> ApplicationNames.under(store, Layer.DEFAULT_ROOT))
+            .orElse(Set.of())
+            .contains(name)) {
+      throw CommandFailure.usage(
+              TerminalText.line(name + " is an application, but " + folder + " is not its folder"),
+              TerminalText.line(
+                  "Import into "
+                      + layer
+                      + ". If you mean the folder "
+                      + folder
+                      + ", add --prefix ''."))
+          .unchanged();
+    }
   }
 
   private int importSavedValues(Access access) {

@@ -2,15 +2,19 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportPlan;
+import io.holdfast.formats.importing.LocalProperties;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Message;
+import io.holdfast.formats.text.Remedy;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
+import io.holdfast.server.cli.text.TerminalText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Reads the file of an import or an edit, and turns its errors into command failures. */
 public final class ImportedFile {
@@ -30,9 +34,34 @@ public final class ImportedFile {
    * @throws CommandFailure if it is unreadable, invalid or empty
    */
   public static ImportPlan read(String file, Folder folder, ImportOptions options) {
-    ImportPlan plan;
+    ImportPlan plan = parse(file, folder, options);
+    if (plan.file().keys().isEmpty()) {
+      // Reject a file without keys: it may be what a failed export has left behind.
+      throw new CommandFailure(
+          ExitCodes.FAILED,
+          label(file) + " contains no keys; nothing was changed",
+          plan.notes().stream()
+              .filter(note -> note.startsWith(LocalProperties.LEFT_OUT))
+              .findFirst()
+              .map(note -> TerminalText.line("Its properties are " + note + "."))
+              .orElse("To delete a whole folder, run: holdfast del --prefix FOLDER/"));
+    }
+    return plan;
+  }
+
+  /** Fails if the application's framework is unknown, and would decide what the file sets. */
+  static void requireOneReading(String file, ImportPlan plan) {
+    Optional<Message> ambiguity = plan.ambiguity();
+    if (ambiguity.isPresent()) {
+      throw CommandFailure.usage(label(file) + ", " + ambiguity.get().worded(Remedy.FLAGS), "")
+          .unchanged();
+    }
+  }
+
+  /** Reads a file like {@link #read}, but accepts one without keys. */
+  static ImportPlan parse(String file, Folder folder, ImportOptions options) {
     try {
-      plan = new ImportPlan(content(file), folder.path(), options);
+      return new ImportPlan(content(file), folder.path(), options);
     } catch (IOException unreadable) {
       throw new CommandFailure(ExitCodes.USAGE, label(file) + ": " + Reasons.of(unreadable), "");
     } catch (InvalidFileException invalid) {
@@ -42,14 +71,6 @@ public final class ImportedFile {
       throw new CommandFailure(
           ExitCodes.USAGE, label(file) + ": " + Message.of(unfit).worded(options.wording()), "");
     }
-    if (plan.file().keys().isEmpty()) {
-      // Reject a file without keys: it may be what a failed export has left behind.
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          label(file) + " contains no keys; nothing was changed",
-          "To delete a whole folder, run: holdfast del --prefix FOLDER/");
-    }
-    return plan;
   }
 
   static byte[] content(String file) throws IOException {

@@ -5,8 +5,8 @@ import io.holdfast.driver.admin.Plan;
 import io.holdfast.formats.flags.FlagComparison;
 import io.holdfast.formats.flags.FlagDocument;
 import io.holdfast.formats.text.Utf8;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.text.TerminalText;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,9 +69,13 @@ public final class LineDifference {
     return text.toString();
   }
 
-  /** Returns the difference for a secret, which shows only that a value was removed or added. */
-  public static String masked(Optional<Bytes> before, Optional<Bytes> after) {
-    return (before.isPresent() ? "- ***\n" : "") + (after.isPresent() ? "+ ***\n" : "");
+  /**
+   * Returns the difference, which if {@code masked} shows only that a value was removed or added.
+   */
+  public static String of(Optional<Bytes> before, Optional<Bytes> after, boolean masked) {
+    return masked
+        ? (before.isPresent() ? "- ***\n" : "") + (after.isPresent() ? "+ ***\n" : "")
+        : of(before, after);
   }
 
   private static void add(StringBuilder text, String sign, String line) {

@@ -7,11 +7,14 @@ import io.holdfast.driver.admin.Preview;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.plan.PlanText;
 import io.holdfast.server.cli.plan.Previewer;
 import io.holdfast.server.cli.plan.RevealHint;
 import io.holdfast.server.cli.plan.SecretKeys;
+import io.holdfast.server.cli.text.Notes;
 import java.io.PrintWriter;
 import java.util.HashSet;
 import java.util.List;
@@ -51,6 +54,13 @@ public final class PreviewOptions {
   /** Maps each key to the key that it is copied from; null except in a copy. */
   private UnaryOperator<Bytes> origin;
 
+  /** The folder of an import whose output may be shortened. */
+  private Optional<Folder> imported = Optional.empty();
+
+  void summarizeImportInto(Folder folder) {
+    imported = Optional.of(folder);
+  }
+
   /**
    * Marks the changes as a copy between two folders, so that a value is also masked if it is a
    * secret under its source key.
@@ -66,6 +76,10 @@ public final class PreviewOptions {
    */
   void assume(Dialect assumed) {
     dialect = assumed.toString();
+  }
+
+  boolean reveals() {
+    return reveal;
   }
 
   Optional<String> root() {
@@ -95,7 +109,7 @@ public final class PreviewOptions {
     return revisions.stream().map(all -> all.stream().map(Change::conditional).toList()).toList();
   }
 
-  void show(Connection store, Changes changes, Preview preview) {
+  void show(Connection store, Changes changes, Preview preview, boolean dryRun) {
     List<Change> shown = Stream.concat(changes.all().stream(), changes.spared().stream()).toList();
     Predicate<Bytes> encrypted = origin == null ? key -> false : SecretKeys.encrypted(store);
     Set<String> secrets = new HashSet<>();
@@ -116,9 +130,15 @@ public final class PreviewOptions {
             && preview.writes().stream().anyMatch(one -> one.action() == Preview.Action.UNKNOWN);
     Predicate<Change> masked =
         one -> secrets.contains(one.key().asUtf8()) || (guess && one.looksSecret(layers));
-    changes.show(masked);
+    boolean brief =
+        imported.isPresent() && ImportSummary.isNeeded(changes.differences(masked), plan);
+    if (brief) {
+      Output.print(new ImportSummary(imported.get(), layers).ofKeys(changes));
+    } else {
+      changes.differences(masked).forEach(Output::print);
+    }
     if (origin != null) {
-      warnOfLostEncryption(changes, encrypted);
+      requireEncryption(changes, encrypted, dryRun);
     }
     changes.order().notes().forEach(note -> Notes.print(spec, note));
     boolean touchesLayer =
@@ -126,10 +146,12 @@ public final class PreviewOptions {
     if (Previewer.hasPlan(preview)
         && (touchesLayer || !plan.applications().isEmpty() || !plan.notes().isEmpty())) {
       PrintWriter err = spec.commandLine().getErr();
-      err.print(PlanText.of(plan));
+      err.print(brief ? ImportSummary.ofPlan(plan) : PlanText.of(plan));
       err.flush();
     }
-    if (shown.stream().anyMatch(masked) || RevealHint.isNeeded(plan.applications())) {
+    if (brief) {
+      Notes.print(spec, ImportSummary.HINT);
+    } else if (shown.stream().anyMatch(masked) || RevealHint.isNeeded(plan.applications())) {
       Notes.print(spec, RevealHint.TEXT);
     }
   }
@@ -138,19 +160,22 @@ public final class PreviewOptions {
     return origin != null;
   }
 
-  private void warnOfLostEncryption(Changes changes, Predicate<Bytes> encrypted) {
+  private void requireEncryption(Changes changes, Predicate<Bytes> encrypted, boolean dryRun) {
     long exposed =
         changes.all().stream()
             .filter(one -> one.after().isPresent())
             .filter(one -> !encrypted.test(one.key()) && encrypted.test(origin.apply(one.key())))
             .count();
-    if (exposed > 0) {
-      Notes.print(
-          spec,
-          "warning: the target is not encrypted, so "
-              + exposed
-              + " encrypted value(s) would be stored there in plaintext; run `holdfast encryption add`"
-              + " for the target, and `holdfast defrag --erase` if they are copied already");
+    String cause =
+        "the target is not encrypted, so "
+            + exposed
+            + " encrypted value(s) would be stored there in plaintext";
+    if (exposed > 0 && dryRun) {
+      Notes.print(spec, "warning: the copy would be refused: " + cause);
+    } else if (exposed > 0) {
+      throw CommandFailure.failed(
+              cause, "First run holdfast encryption add for the target, as an administrator.")
+          .unchanged();
     }
   }
 

@@ -2,22 +2,22 @@ package io.holdfast.server.cli.content;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
-import io.holdfast.driver.RangeRequest;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
+import io.holdfast.server.cli.access.Denial;
+import io.holdfast.server.cli.rpc.KeyContent;
+import io.holdfast.server.cli.text.Notes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,7 +79,7 @@ public final class RollbackCommand implements Comparison {
     SortedMap<Bytes, KeyContent> wanted = then.within(folder, folder);
     Map<Octets, StoredValue> stored = now.values();
     if (wanted.isEmpty() && stored.keySet().stream().noneMatch(folder::contains)) {
-      Notes.print(spec, nothingThere(store, folder));
+      throw CommandFailure.failed(nothingThere(store, folder), "");
     }
     List<Change> spared = now.spareLeased(wanted);
     Map<Octets, StoredValue> promised = new HashMap<>(stored);
@@ -157,21 +157,12 @@ public final class RollbackCommand implements Comparison {
     if (!folder.range().isSingle()) {
       return "there are no keys under " + key + when;
     }
-    RangeRequest below = RangeRequest.of(Folder.of(key).range()).keysOnly().limit(1);
+    Folder below = Folder.of(key);
     String remedy = "; to roll it back, add the slash: " + key + "/";
-    try {
-      boolean isFolder =
-          Stream.of(below, below.atRevision(revision))
-              .anyMatch(request -> !store.range(request).keyValues().isEmpty());
-      return "there is no key "
-          + key
-          + when
-          + (isFolder ? ", but a folder of that name" + remedy : "");
-    } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
-        throw failed;
-      }
-      return "there is no key " + key + when + ". If it is a folder" + remedy;
-    }
+    String hint =
+        Denial.toEmpty(() -> below.hasKeys(store, 0) || below.hasKeys(store, revision))
+            .map(isFolder -> isFolder ? ", but a folder of that name" + remedy : "")
+            .orElse(". If it is a folder" + remedy);
+    return "there is no key " + key + when + hint;
   }
 }

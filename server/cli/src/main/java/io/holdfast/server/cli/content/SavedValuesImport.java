@@ -11,8 +11,8 @@ import io.holdfast.formats.saved.SavedFile.UnusableException;
 import io.holdfast.formats.saved.SavedValuesEnvelope;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
+import io.holdfast.server.cli.rpc.KeyContent;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
@@ -50,8 +50,7 @@ final class SavedValuesImport {
                         key.leaseId()));
     folder.contents(keys).forEach((name, content) -> wanted.put(folder.key(name), content));
     if (wanted.isEmpty()) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
+      throw CommandFailure.failed(
           ImportedFile.label(file)
               + " has no keys under "
               + folder.path()
@@ -73,14 +72,14 @@ final class SavedValuesImport {
           new ByteArrayInputStream(ImportedFile.content(file)),
           new SavedValuesEnvelope(passphrase));
     } catch (IOException unreadable) {
-      throw new CommandFailure(ExitCodes.USAGE, label + Reasons.of(unreadable), "");
+      throw CommandFailure.usage(label + Reasons.of(unreadable), "");
     } catch (UnusableException | IllegalArgumentException unusable) {
-      throw new CommandFailure(
-          ExitCodes.USAGE,
+      throw CommandFailure.usage(
           label + unusable.getMessage(),
           "Use the file of an instance's local cache, and set "
               + KEY_VARIABLE
-              + " only if it is encrypted.");
+              + " only if it is encrypted: to its passphrase, or else the instance's password, or"
+              + " else the SHA-256 hash of its key file.");
     }
   }
 
@@ -112,8 +111,7 @@ final class SavedValuesImport {
     if (stored.containsKey(nameKey)
         && source.containsKey(nameKey)
         && !stored.get(nameKey).plainText().equals(source.get(nameKey).plainText())) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
+      throw CommandFailure.failed(
           "the file comes from a store with another name in " + nameKey + "; nothing was changed",
           "Check --endpoints, or import only the application's own layers.");
     }

@@ -1,7 +1,7 @@
 package io.holdfast.server.cli.content;
 
+import io.holdfast.formats.keys.SpelText;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.formats.schema.SpelText;
 import java.util.function.Consumer;
 
 /** Tells the writer of a SpEL expression that Spring applications refuse it. */

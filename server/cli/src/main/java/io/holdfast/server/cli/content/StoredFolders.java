@@ -1,22 +1,27 @@
 package io.holdfast.server.cli.content;
 
+import com.google.common.collect.Maps;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.ErrorState;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.formats.importing.ImportPlan;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
+import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.cli.access.Denial;
+import io.holdfast.server.cli.rpc.KeyContent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** An in-memory copy of the keys of some folders, indexed by full key, for imports and exports. */
 public final class StoredFolders {
@@ -30,15 +35,7 @@ public final class StoredFolders {
 
   /** Adds a folder like {@link #read}, and returns false if the user may not read it. */
   public boolean readIfPermitted(Connection store, Folder folder, long revision) {
-    try {
-      read(store, folder, revision);
-      return true;
-    } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
-        throw failed;
-      }
-      return false;
-    }
+    return Denial.toEmpty(() -> read(store, folder, revision)).isPresent();
   }
 
   /**
@@ -68,6 +65,51 @@ public final class StoredFolders {
               () -> keys.remove(change.key()));
     }
     return this;
+  }
+
+  /** Replaces the temporary values in this copy with the lasting ones. */
+  StoredFolders with(LastingValues lasting) {
+    lasting.applyTo(keys);
+    return this;
+  }
+
+  /** Returns the keys that hold a secret, other than a mere reference to one. */
+  SortedSet<String> secrets(Connection store, Optional<String> root) {
+    return SecretValues.among(
+        store,
+        Maps.filterValues(keys, held -> !SecretValues.isPlaceholder(held.value().asUtf8())),
+        root);
+  }
+
+  /** Removes some keys from this copy. */
+  StoredFolders without(Set<String> names) {
+    keys.keySet().removeIf(key -> names.contains(key.asUtf8()));
+    return this;
+  }
+
+  /** Removes the empty key that only marks a layer as created, and would have no name in a file. */
+  void withoutEmptyLayerKey(String folder) {
+    if (Layer.of(folder).map(Layer::prefix).equals(Optional.of(folder))) {
+      keys.computeIfPresent(
+          Bytes.utf8(folder), (key, held) -> held.value().isEmpty() ? null : held);
+    }
+  }
+
+  /**
+   * Removes the other elements of the lists that these keys belong to, and returns their keys. An
+   * import replaces a whole list, so a part of one would delete the rest.
+   */
+  List<String> removeRestOfLists(Set<String> names, Folder folder) {
+    Layers layers =
+        Layers.of(Optional.empty()).or(key -> Optional.of(folder.path()).filter(key::startsWith));
+    Set<String> lists = names.stream().map(layers::groupOf).collect(Collectors.toSet());
+    List<String> rest =
+        keys.keySet().stream()
+            .map(Bytes::asUtf8)
+            .filter(key -> key.contains("[") && lists.contains(layers.groupOf(key)))
+            .toList();
+    without(Set.copyOf(rest));
+    return rest;
   }
 
   Optional<KeyContent> get(Bytes key) {
@@ -113,7 +155,7 @@ public final class StoredFolders {
       rivals.add(new Change(key, held, held));
     }
     return new Changes(
-        changes(update.changes(), despiteLease.or(key -> update.duplicates().contains(key))).all(),
+        changes(update.changes(), despiteLease.or(key -> update.duplicates().contains(key))),
         List.of(),
         WriteOrder.of(update, rivals));
   }
@@ -150,15 +192,8 @@ public final class StoredFolders {
     return found;
   }
 
-  /**
-   * Returns the changes that make the store match {@code values}: a put for each key that maps to a
-   * value, and a delete for each key that maps to an empty {@code Optional}.
-   */
-  public Changes changes(SortedMap<Octets, Optional<StoredValue>> values) {
-    return changes(values, key -> false);
-  }
-
-  private Changes changes(
+  /** Returns a put for each key that maps to a value, and a delete for each other key. */
+  private List<Change> changes(
       SortedMap<Octets, Optional<StoredValue>> values, Predicate<Octets> despiteLease) {
     List<Change> changes = new ArrayList<>();
     values.forEach(
@@ -169,6 +204,6 @@ public final class StoredFolders {
                   .map(held -> despiteLease.test(name) ? held.withoutLease() : held);
           changes.add(new Change(key, before, after.map(KeyContent::from)));
         });
-    return new Changes(changes, List.of());
+    return changes;
   }
 }

@@ -3,9 +3,7 @@ package io.holdfast.server.cli.content;
 import io.holdfast.driver.Bytes;
 import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -56,10 +54,8 @@ public record WriteOrder(
    */
   public void requireOneRevision() {
     if (conflict.isPresent()) {
-      throw new CommandFailure(
-              ExitCodes.FAILED,
-              "one revision cannot keep the order of the keys: "
-                  + TerminalText.line(conflict.get()),
+      throw CommandFailure.failed(
+              "one revision cannot keep the order of the keys: " + conflict.get(),
               "Use --in-steps of copy, import or rollback, or set each property in only one of the keys.")
           .unchanged();
     }

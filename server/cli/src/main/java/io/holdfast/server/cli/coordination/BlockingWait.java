@@ -4,11 +4,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Waits for what happens elsewhere. */
-final class BlockingWait {
+public final class BlockingWait {
   private BlockingWait() {}
 
   /** The value, or what went wrong as it was thrown there. */
-  static <T> T value(CompletableFuture<T> future) {
+  public static <T> T value(CompletableFuture<T> future) {
     try {
       return future.join();
     } catch (CompletionException failed) {

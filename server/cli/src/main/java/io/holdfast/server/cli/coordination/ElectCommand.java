@@ -8,12 +8,12 @@ import io.holdfast.driver.election.Leader;
 import io.holdfast.driver.election.LeaderListener;
 import io.holdfast.driver.election.Term;
 import io.holdfast.driver.shared.internal.ManualLeaderListener;
-import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
-import java.io.PrintWriter;
+import io.holdfast.server.cli.access.Output;
+import io.holdfast.server.cli.text.Notes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -98,7 +98,7 @@ public final class ElectCommand implements Callable<Integer> {
             case REMOVED -> "its lease was revoked or its key was deleted";
             case RESIGNED -> "the leader resigned";
           };
-      throw new CommandFailure(ExitCodes.FAILED, "leadership lost: " + reason, "");
+      throw CommandFailure.failed("leadership lost: " + reason, "");
     }
   }
 
@@ -106,14 +106,13 @@ public final class ElectCommand implements Callable<Integer> {
 
   private int follow(Connection store) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    PrintWriter err = spec.commandLine().getErr();
     LeaderListener listener =
         new Observer() {
           @Override
           public void onLeader(Optional<Leader> leader) {
             leader.ifPresentOrElse(
                 found -> print(found.keyValue()),
-                () -> err.println("holdfast: the election has no leader"));
+                () -> Notes.print(spec, " the election has no leader"));
           }
 
           @Override

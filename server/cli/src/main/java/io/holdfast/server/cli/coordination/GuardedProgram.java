@@ -2,7 +2,6 @@ package io.holdfast.server.cli.coordination;
 
 import io.holdfast.driver.lock.Hold;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.platform.ChildProcesses;
 import java.io.IOException;
 import java.util.List;
@@ -31,8 +30,7 @@ record GuardedProgram(List<String> words, Hold hold) {
         });
     int code = process.onExit().join().exitValue();
     if (lost.isDone()) {
-      throw new CommandFailure(
-          ExitCodes.FAILED, lost.join() + "; " + words.get(0) + " was sent SIGTERM", "");
+      throw CommandFailure.failed(lost.join() + "; " + words.get(0) + " was sent SIGTERM", "");
     }
     return code;
   }

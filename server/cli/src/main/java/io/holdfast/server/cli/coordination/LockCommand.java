@@ -3,11 +3,10 @@ package io.holdfast.server.cli.coordination;
 import io.holdfast.driver.lock.Hold;
 import io.holdfast.driver.lock.Locks;
 import io.holdfast.driver.lock.StoreLock;
-import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
-import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.input.Quantity;
 import java.time.Duration;
 import java.util.List;
@@ -124,13 +123,12 @@ public final class LockCommand implements Callable<Integer> {
       Optional<Hold> hold = wait.get().isZero() ? lock.tryAcquire() : lock.tryAcquire(wait.get());
       return hold.orElseThrow(
           () ->
-              new CommandFailure(
-                  ExitCodes.FAILED,
+              CommandFailure.failed(
                   "another client holds the lock " + name,
                   "Increase --wait, or omit it to wait indefinitely."));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new CommandFailure(ExitCodes.FAILED, "interrupted while waiting for the lock", "");
+      throw CommandFailure.failed("interrupted while waiting for the lock", "");
     }
   }
 
@@ -139,6 +137,6 @@ public final class LockCommand implements Callable<Integer> {
     CompletableFuture<String> lost = new CompletableFuture<>();
     hold.onLost((reason, deadline) -> lost.complete(LostLock.why(reason)));
     Output.print(hold.guard().range().key().asUtf8() + "\n\n");
-    throw new CommandFailure(ExitCodes.FAILED, lost.join(), "");
+    throw CommandFailure.failed(lost.join(), "");
   }
 }

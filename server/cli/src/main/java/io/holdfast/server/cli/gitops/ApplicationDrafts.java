@@ -1,5 +1,7 @@
 package io.holdfast.server.cli.gitops;
 
+import static io.holdfast.server.cli.admin.RolloutCommand.withLayers;
+
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.admin.Administration;
@@ -13,6 +15,7 @@ import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.content.Change;
+import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.Previewer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,7 +55,7 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
    */
   record Step(Action action, String reference, Optional<Rollout> old) {
     Step(Action action, Rollout old) {
-      this(action, referenceOf(old), Optional.of(old));
+      this(action, withLayers(old), Optional.of(old));
     }
 
     @Override
@@ -178,7 +181,7 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
     Map<Bytes, KeyChange> wanted =
         changes.stream().collect(Collectors.toMap(Change::key, Change::conditional));
     List<KeyDiff> keys =
-        rollouts().diff(withId(old), true).stream()
+        rollouts().diff(Plans.withId(old), true).stream()
             .filter(key -> isSelected(old, key.key().asUtf8()))
             .toList();
     return keys.size() == wanted.size()
@@ -213,7 +216,7 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
    */
   private boolean mayChange(Rollout old) {
     List<KeyChange> keys =
-        rollouts().diff(withId(old), false).stream()
+        rollouts().diff(Plans.withId(old), false).stream()
             .map(key -> new KeyChange(key.key(), Optional.empty(), OptionalLong.empty()))
             .toList();
     return keys.size() == old.draft().keys()
@@ -228,11 +231,11 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
   void apply(String application, List<Change> changes, Consumer<String> done) {
     for (Step step : steps(application, changes)) {
       if (step.action == Action.WITHDRAW) {
-        rollouts().delete(withId(step.old.orElseThrow()));
+        rollouts().delete(Plans.withId(step.old.orElseThrow()));
         done.accept("withdrew " + describe(step.old.orElseThrow()));
       } else if (step.action == Action.KEEP) {
         Rollout old = step.old.orElseThrow();
-        done.accept("kept " + describe(rollouts().get(withId(old)).orElse(old)));
+        done.accept("kept " + describe(rollouts().get(Plans.withId(old)).orElse(old)));
       } else {
         String target = new ApplicationKeys(options.root(), application).target();
         List<KeyChange> keys = changes.stream().map(Change::conditional).toList();
@@ -246,20 +249,6 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
     return Administration.of(store).rollouts();
   }
 
-  private static String withId(Rollout rollout) {
-    return rollout.name() + "@" + rollout.draft().id();
-  }
-
-  /**
-   * Returns a rollout's name followed by the layers that it changes. For example, the rollout
-   * {@code pool} of the layer {@code config/shop,prod/} gives {@code pool@shop,prod}.
-   */
-  static String referenceOf(Rollout rollout) {
-    return rollout.name()
-        + "@"
-        + ApplicationKeys.of(rollout.draft().target()).environmentOf(rollout.draft().layers());
-  }
-
   private static String describe(Rollout rollout) {
     Rollout.Content draft = rollout.draft();
     String state =
@@ -268,7 +257,7 @@ record ApplicationDrafts(Connection store, FolderOptions options, String name, S
             : ", " + rollout.state().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     return "the draft %s (ID %s)%s%s%s"
         .formatted(
-            referenceOf(rollout),
+            withLayers(rollout),
             draft.id(),
             state,
             draft.approver().map(user -> ", approved by " + user).orElse(""),

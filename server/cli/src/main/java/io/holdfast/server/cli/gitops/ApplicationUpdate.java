@@ -2,6 +2,7 @@ package io.holdfast.server.cli.gitops;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.formats.exporting.Export;
+import io.holdfast.formats.exporting.Writers;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.importing.ApplicationFiles.Setting;
@@ -18,9 +19,7 @@ import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.gitops.Unmanaged.Property;
@@ -34,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -48,6 +48,7 @@ final class ApplicationUpdate {
   private final FolderOptions options;
   private final Unmanaged unmanaged;
   private final boolean prune;
+  private final BiPredicate<String, Long> appliedEarlier;
   private final Dialect dialect;
   private final Predicate<String> encrypted;
   private final SortedMap<String, Map<String, Setting>> settings = new TreeMap<>();
@@ -69,6 +70,8 @@ final class ApplicationUpdate {
    * Compares the files with the selected layers. Throws a {@link CommandFailure} if the differences
    * cannot be written safely in one revision.
    *
+   * @param appliedEarlier whether this folder wrote to a profile's layer at a revision. Such a key
+   *     is deleted if the files lack it, even without {@code prune}
    * @param encrypted whether the value of a key is encrypted at rest
    */
   ApplicationUpdate(
@@ -77,11 +80,13 @@ final class ApplicationUpdate {
       FolderOptions options,
       Unmanaged unmanaged,
       boolean prune,
+      BiPredicate<String, Long> appliedEarlier,
       Predicate<String> encrypted) {
     this.stored = unmanaged.rules().isEmpty() ? all : all.without(unmanaged::has);
     this.unmanaged = unmanaged;
     this.options = options;
     this.prune = prune;
+    this.appliedEarlier = appliedEarlier;
     this.dialect = files.dialect();
     this.encrypted = encrypted;
     stored.layers().keySet().forEach(this::settings);
@@ -91,6 +96,7 @@ final class ApplicationUpdate {
             (profile, layer) -> {
               if (options.hasProfile(profile)) {
                 addSettings(profile, layer);
+                keepOrder(profile, files);
               }
             });
     if (options.hasProfile("")) {
@@ -122,6 +128,32 @@ final class ApplicationUpdate {
             managed.put(name, setting);
           }
         });
+  }
+
+  /** Plans to store the maps of a layer in a document, if keys would lose their order. */
+  private void keepOrder(String profile, ApplicationFiles files) {
+    StoredLayer layer = stored.layer(profile);
+    OrderedMaps maps = new OrderedMaps(files.orderedMaps(profile), settings(profile));
+    List<String> names = maps.properties();
+    if (names.isEmpty() || (maps.isAlphabetical() && layer.orderedDocument().isEmpty())) {
+      return;
+    }
+    ApplicationFile whole = files.documents().get(profile);
+    Set<String> rivals = whole == null ? Set.of() : whole.units();
+    changesAValue |= !maps.isKeptBy(layer);
+    wanted(profile).put(OrderedMaps.KEY, StoredValue.of(maps.text(), Optional.empty()));
+    for (String name : names) {
+      Setting setting = settings(profile).remove(name);
+      if (dialect.isIn(rivals, name)) {
+        throw CommandFailure.usage(
+            "the order of %s cannot be kept, as %s sets it too and is stored whole"
+                .formatted(name, whole.source().path()),
+            "Keep that map in one file.");
+      }
+      checkEncryption(layer.prefix(), name, layer.prefix(), OrderedMaps.KEY.toString());
+      checkEncryption(layer.prefix(), setting.path(), layer.prefix(), OrderedMaps.KEY.toString());
+      superseded(profile).add(dialect.unit(name));
+    }
   }
 
   private void deleteMarks(StoredLayer layer) {
@@ -167,7 +199,8 @@ final class ApplicationUpdate {
         settings("")
             .put(
                 mark + entry.getKey(),
-                new Setting(mark + setting.path(), setting.value(), setting.file()));
+                new Setting(
+                    mark + setting.path(), setting.value(), setting.file(), setting.text()));
         settings(profile).remove(entry.getKey());
         superseded(profile).add(root);
       } else {
@@ -183,10 +216,7 @@ final class ApplicationUpdate {
   private void addDocument(ApplicationFile file) {
     String profile = file.source().profile();
     if (!options.hasProfile(profile)) {
-      notes.add(
-          "warning: "
-              + file.source().path()
-              + " is stored whole in the base layer, which --profile does not select");
+      options.profiles().forEach(selected -> requireNoSection(file, selected));
       return;
     }
     StoredLayer layer = stored.layer(profile);
@@ -205,11 +235,9 @@ final class ApplicationUpdate {
     if (!unmanaged
         .in(profile, new StoredKey(key, 0, wanted(profile).get(key), true))
         .equals(former == null ? Map.of() : unmanaged.in(profile, former))) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          TerminalText.line(
-              "%s is stored whole as %s, which would change a property that %s lists"
-                  .formatted(file.source().path(), layer.prefix() + key, Unmanaged.FILE)),
+      throw CommandFailure.failed(
+          "%s is stored whole as %s, which would change a property that %s lists"
+              .formatted(file.source().path(), layer.prefix() + key, Unmanaged.FILE),
           "Give that property a key of its own, and remove it from the file and the stored document.");
     }
     ApplicationFile.unitsByProfile(file.sections(), dialect)
@@ -221,6 +249,18 @@ final class ApplicationUpdate {
             });
   }
 
+  /** Fails if a file that is not written has values for a selected profile. */
+  private static void requireNoSection(ApplicationFile file, String profile) {
+    if (file.sections().stream()
+        .flatMap(section -> section.condition().stream())
+        .anyMatch(condition -> ProfileExpression.matches(condition, List.of(profile)))) {
+      throw CommandFailure.usage(
+          "%s has a section for %s, but is stored whole in the base layer, which --profile does not select"
+              .formatted(file.source().path(), profile),
+          "Add --profile '' to apply the base layer too, or skip the file with --exclude.");
+    }
+  }
+
   private void compare(String profile, Map<String, Setting> properties) {
     StoredLayer layer = stored.layer(profile);
     Map<Octets, StoredValue> source = wanted(profile);
@@ -230,7 +270,7 @@ final class ApplicationUpdate {
           Octets present = layer.keyOf(name).orElse(spelled);
           Octets key =
               present.equals(spelled) || givesSpecifiedName(present, setting) ? present : spelled;
-          source.put(key, value(key, setting.value(), layer.all().get(key)));
+          source.put(key, typed(key, setting, layer.all().get(key)));
         });
     SortedMap<Octets, Optional<StoredValue>> changes = new TreeMap<>();
     if (source.keySet().containsAll(layer.all().keySet())) {
@@ -247,7 +287,11 @@ final class ApplicationUpdate {
     }
     changes.forEach(
         (key, value) -> {
-          if (layer.isLeased(key)) {
+          if (layer.isLeased(key) && value.isPresent()) {
+            throw CommandFailure.failed(
+                layer.prefix() + key + " belongs to a client's lease, so the files cannot set it",
+                "Remove the property from the files, or list it in " + Unmanaged.FILE + ".");
+          } else if (layer.isLeased(key)) {
             notes.add(layer.prefix() + key + " has a lease and is left alone");
           } else {
             writes.add(layer.change(key, value));
@@ -265,6 +309,26 @@ final class ApplicationUpdate {
   private static boolean givesSpecifiedName(Octets key, Setting setting) {
     Optional<String> name = SpecifiedNames.of(setting.path());
     return name.isEmpty() || name.equals(SpecifiedNames.of(key.toString()));
+  }
+
+  /**
+   * Returns the {@link #value} to store, marked as verbatim if it is a string that looks like a
+   * number or a boolean, so that the Config Server protocol serves it as a string. The files that
+   * {@code pull} writes do not show the mark, so in their layout only a new value changes it.
+   */
+  private StoredValue typed(Octets key, Setting setting, StoredValue held) {
+    StoredValue value = value(key, setting.value(), held);
+    if (value.isVerbatim() == setting.text()
+        || value.isLiteral()
+        || Writers.typedWithDecimals(setting.value().toString()) instanceof String
+        || (held != null
+            && held.sameAs(value)
+            && !options.isLayoutOfConfigServer(setting.file()))) {
+      return value;
+    }
+    return setting.text()
+        ? StoredValue.of(setting.value(), Optional.of(StoredValue.VERBATIM))
+        : value(key, setting.value(), null);
   }
 
   /**
@@ -309,15 +373,18 @@ final class ApplicationUpdate {
         .forEach(
             (key, name) -> {
               if (!settings(profile).containsKey(name)
-                  && ((prune && !unmanaged.keeps(Property.of(List.of(profile), name)))
-                      || dialect.isIn(superseded(profile), name))) {
+                  && (dialect.isIn(superseded(profile), name)
+                      || (!unmanaged.keeps(Property.of(List.of(profile), name))
+                          && isObsolete(layer, key)))) {
                 changes.put(key, Optional.empty());
               }
             });
+    layer.documents().keySet().stream()
+        .filter(key -> !source.containsKey(key))
+        .filter(key -> key.equals(OrderedMaps.KEY) || isObsolete(layer, key))
+        .filter(key -> !keepDocument(layer, key))
+        .forEach(key -> changes.put(key, Optional.empty()));
     if (prune) {
-      layer.documents().keySet().stream()
-          .filter(key -> !source.containsKey(key) && !keepDocument(layer, key))
-          .forEach(key -> changes.put(key, Optional.empty()));
       layer.others().stream()
           .filter(key -> !source.containsKey(key))
           .forEach(key -> notes.add(layer.prefix() + key + " gives no property and is left alone"));
@@ -330,14 +397,17 @@ final class ApplicationUpdate {
     changes.keySet().forEach(kept::remove);
     KeyUpdate update = KeyUpdate.merging(kept, source, Layers.ONE);
     if (!update.conflicts().isEmpty()) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          TerminalText.line(
-              "one revision cannot keep the order of these keys: "
-                  + update.describeConflicts(stored.prefix(profile))),
+      throw CommandFailure.failed(
+          "one revision cannot keep the order of these keys: "
+              + update.describeConflicts(stored.prefix(profile)),
           "Delete one key of each pair, or use --prune.");
     }
     changes.putAll(update.changes());
+  }
+
+  /** Returns whether to delete a stored key that the files lack. */
+  private boolean isObsolete(StoredLayer layer, Octets key) {
+    return prune || appliedEarlier.test(layer.profile(), layer.all().get(key).modRevision());
   }
 
   /**
@@ -412,11 +482,9 @@ final class ApplicationUpdate {
   void checkEncryption(String from, String name, String to, String path) {
     if (!encrypted.test(to + path)
         && (encrypted.test(from + name) || encrypted.test(from + name.replace('.', '/')))) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          TerminalText.line(
-              name + " is encrypted at rest in " + from + ", and would not be in " + to + path),
-          TerminalText.line("First run, as an administrator: holdfast encryption add " + to));
+      throw CommandFailure.failed(
+          name + " is encrypted at rest in " + from + ", and would not be in " + to + path,
+          "First run, as an administrator: holdfast encryption add " + to);
     }
   }
 

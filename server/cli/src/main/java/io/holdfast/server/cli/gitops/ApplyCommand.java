@@ -3,17 +3,17 @@ package io.holdfast.server.cli.gitops;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.cli.Output;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
-import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Output;
+import io.holdfast.server.cli.access.OverrideOption;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
 import io.holdfast.server.cli.content.Folder;
-import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.text.Notes;
+import io.holdfast.server.cli.text.TerminalText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,6 +68,7 @@ public final class ApplyCommand implements Callable<Integer> {
 
   private Access access;
   private FolderOptions options;
+  private ConfigurationFolder folder;
 
   @Override
   public Integer call() {
@@ -82,20 +83,27 @@ public final class ApplyCommand implements Callable<Integer> {
     options = saved.map(this::optionsOf).orElse(given);
     boolean prune = saved.map(SavedPlan::prune).orElse(planOptions.prune());
     access = connection.access();
-    ConfigurationFolder folder =
+    folder =
         new ConfigurationFolder(
             directory != null ? directory : Path.of(saved.orElseThrow().directory()), options);
+    OverrideOption override = writeOptions.override();
+    // A generated message must not pass for the reason that --emergency requires.
+    if (!override.isEmergency() || !override.message().isEmpty()) {
+      override.setMessage(
+          new Checkout(folder.directory(), override.message()).message(override.message()));
+    }
     return access.use(
         Folder.of(options.root()).action("read", "read"),
-        writeOptions.override(),
+        override,
         store -> {
+          StoredApplication.Reader reader = layers -> layers.read(store, 0);
           if (saved.isPresent()) {
             // Verify the saved plan first, so that nothing unreviewed is printed.
-            Planner verifier = new Planner(store, access, folder, options, prune, true);
-            saved.get().checkCluster(verifier.cluster());
+            Planner verifier = new Planner(store, reader, access, folder, options, prune, true);
+            saved.get().checkCluster(SavedPlan.clusterOf(store));
             saved.get().checkSameAs(verifier.inputs());
           }
-          apply(store, new Planner(store, access, folder, options, prune, true), saved);
+          apply(store, new Planner(store, reader, access, folder, options, prune, true), saved);
           return 0;
         });
   }
@@ -126,14 +134,11 @@ public final class ApplyCommand implements Callable<Integer> {
     PlanReport report =
         new PlanReport(
             spec, PlanReport.Form.simple, options.root(), planOptions.reveal(), writeOptions);
-    CommitOrder order = new CommitOrder(store, planner.directory(), writeOptions);
+    CommitOrder order = new CommitOrder(store, folder.directory(), writeOptions);
     planner.plan(report, writeOptions, order);
     saved.ifPresent(plan -> plan.checkSameAs(planner.saved()));
     if (report.refusals().count() > 0) {
       throw report.refusals().failure(report.refusals().exitCode());
-    }
-    if (!planner.changed().isEmpty()) {
-      order.noteIfUnrecorded().ifPresent(report::note);
     }
     // Withdraw obsolete drafts first, so that they cannot be published if a later write fails.
     for (String name : planner.reverted()) {
@@ -160,7 +165,6 @@ public final class ApplyCommand implements Callable<Integer> {
         changes.all().stream()
             .map(one -> Layer.of(one.key().asUtf8(), options.root()).orElseThrow().prefix())
             .distinct()
-            .map(TerminalText::line)
             .toList();
     return new Action(
         "write",
@@ -182,10 +186,8 @@ public final class ApplyCommand implements Callable<Integer> {
           || saved
               .filter(plan -> !one.stored().version().equals(plan.versions().get(name)))
               .isPresent()) {
-        throw new CommandFailure(
-                ExitCodes.FAILED,
-                TerminalText.line(
-                    "conflict: the keys or files of " + name + " changed after they were planned"),
+        throw CommandFailure.failed(
+                "conflict: the keys or files of " + name + " changed after they were planned",
                 "Review the new plan and retry.")
             .unchanged();
       }
@@ -216,8 +218,8 @@ public final class ApplyCommand implements Callable<Integer> {
     try {
       drafts.apply(name, changes, outcome -> print(name, outcome));
     } catch (HoldfastException failed) {
-      String draft = TerminalText.line("the draft " + drafts.name() + " of " + name);
-      String layer = TerminalText.line(options.root() + name + "/");
+      String draft = "the draft " + drafts.name() + " of " + name;
+      String layer = options.target(name);
       throw access.explain(new Action("write", draft, "--prefix readwrite " + layer), failed);
     }
   }
@@ -229,10 +231,8 @@ public final class ApplyCommand implements Callable<Integer> {
     }
     OptionalLong revision = changes.makeInOneRevision(store);
     if (revision.isEmpty() && !writeOptions.allowsSteps()) {
-      throw new CommandFailure(
-              ExitCodes.FAILED,
-              "the store takes no large revisions until all members are upgraded",
-              "Add --in-steps.")
+      throw CommandFailure.failed(
+              "the store cannot write this many changes in one revision", "Add --in-steps.")
           .unchanged();
     }
     try {

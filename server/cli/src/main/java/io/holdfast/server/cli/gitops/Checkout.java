@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
+import com.google.common.base.Ascii;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +64,11 @@ final class Checkout {
    */
   private static final Pattern UNMERGED = Pattern.compile(" ([123])\\t([^\\x00]+)");
 
+  /** Matches the owner and the name of a repository at the end of its URL, for any protocol. */
+  private static final Pattern REPOSITORY = Pattern.compile("([^/:@]+/[^/]+?)(?:\\.git)?/*$");
+
+  private static final int MESSAGE_CHARS_MAX = 1_000;
+
   private final Path directory;
   private final Optional<Commit> named;
   private final boolean inRepository;
@@ -85,6 +91,46 @@ final class Checkout {
     return tracked.exit == 0 && !tracked.output.isEmpty()
         ? Commit.in(git("log", "-1", "--no-show-signature", "--format=%H %cI").output)
         : named;
+  }
+
+  /**
+   * Returns the message for the history, in which later runs find the commit and the folder: {@code
+   * 3f2a1c9e77b0 2026-01-12T12:00+01:00 Raise the pool size [apply 5d41402a]}.
+   *
+   * @param given the value of {@code -m}; if it is empty, the commit's subject is used
+   */
+  String message(String given) {
+    String text = given;
+    Optional<Commit> own = commit();
+    if (own.isPresent() && named.filter(one -> own.get().hash.startsWith(one.hash)).isEmpty()) {
+      String start =
+          git("log", "-1", "--no-show-signature", "--abbrev=12", "--format=%h %cI").output;
+      String subject = git("log", "-1", "--no-show-signature", "--format=%s").output;
+      text = start.strip() + " " + (given.isEmpty() ? subject.strip() : given);
+    }
+    return (Ascii.truncate(text, MESSAGE_CHARS_MAX - mark().length() - 1, "...") + " " + mark())
+        .strip();
+  }
+
+  /**
+   * Returns whether a {@link #message} is that of this folder. That of another branch is not, since
+   * each branch may have the files of other profiles.
+   */
+  boolean hasWritten(String message) {
+    return message.endsWith(mark())
+        && Commit.in(message)
+            .filter(other -> commit().isPresent() && comparedWith(other) == Age.UNKNOWN)
+            .isEmpty();
+  }
+
+  /** Identifies the folder by its repository and its path in it, or else by its absolute path. */
+  private String mark() {
+    Matcher repository = REPOSITORY.matcher(git("config", "remote.origin.url").output.strip());
+    String identity =
+        repository.find()
+            ? repository.group(1) + "/" + git("rev-parse", "--show-prefix").output.strip()
+            : directory.toString();
+    return "[apply %.8s]".formatted(new Digest().add(identity).text());
   }
 
   /** Returns whether the folder is in a Git repository that the git command cannot read. */

@@ -2,6 +2,7 @@ package io.holdfast.server.cli.gitops;
 
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorReason;
+import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.History;
@@ -11,6 +12,7 @@ import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.server.cli.gitops.ApplicationDrafts.Step;
 import io.holdfast.server.cli.gitops.Checkout.Age;
 import io.holdfast.server.cli.gitops.Checkout.Commit;
+import io.holdfast.server.cli.plan.Plans;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -77,21 +79,27 @@ final class CommitOrder {
     try {
       addLastWriters(one, writers);
     } catch (HoldfastException failed) {
-      switch (failed.errorState()) {
-        case NOT_SUPPORTED -> notes.add(UNCHECKED + "this store has no application history");
-        case WRONG_STATE, PERMISSION_DENIED, INVALID_AUTHORISATION ->
-            notes.add(UNCHECKED + failed.getMessage());
-        default -> {
-          if (failed.reason() != ErrorReason.TOO_LARGE_TO_CHECK) {
-            throw failed;
-          }
-          notes.add(UNCHECKED + "the history of " + one.name() + " is too large");
-        }
+      if (!lacksHistory(failed)) {
+        throw failed;
       }
+      notes.add(
+          UNCHECKED
+              + (failed.errorState() == ErrorState.NOT_SUPPORTED
+                  ? "this store has no application history"
+                  : failed.getMessage()));
     }
     List<Finding> findings = new ArrayList<>();
     writers.forEach((commit, written) -> finding(commit, written).ifPresent(findings::add));
     return findings;
+  }
+
+  /** Returns whether a request failed because this user cannot get the history of those layers. */
+  static boolean lacksHistory(HoldfastException failed) {
+    return switch (failed.errorState()) {
+      case NOT_SUPPORTED, WRONG_STATE, PERMISSION_DENIED, INVALID_AUTHORISATION, INVALID_ARGUMENT ->
+          true;
+      default -> failed.reason() == ErrorReason.TOO_LARGE_TO_CHECK;
+    };
   }
 
   /**
@@ -129,7 +137,7 @@ final class CommitOrder {
         return;
       }
     }
-    if (!profiles.isEmpty() && isRecorded()) {
+    if (!profiles.isEmpty()) {
       notes.add(UNCHECKED + "the recent history of " + one.name() + " names no commit for a layer");
     }
   }
@@ -142,7 +150,7 @@ final class CommitOrder {
         entry.keys().stream(),
         entry.changes().profiles().stream()
             .flatMap(profile -> profile.changes().stream())
-            .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()))
+            .flatMap(Plans::values)
             .map(Plan.Value::key));
   }
 
@@ -161,23 +169,6 @@ final class CommitOrder {
     return Optional.of(
         new Finding(
             Kind.CONFLICT, age == Age.OLDER && !write.allowsOlderCommit(), 0, "", "", message));
-  }
-
-  private boolean isRecorded() {
-    return Commit.in(write.override().message()).isPresent();
-  }
-
-  /**
-   * Returns a warning if the message omits the folder's commit, so that later runs will not find it
-   * in the history.
-   */
-  Optional<String> noteIfUnrecorded() {
-    return checkout
-        .commit()
-        .filter(commit -> !isRecorded())
-        .map(
-            commit ->
-                "-m does not start with the commit, so an older commit can overwrite this change; use -m \"$(git log -1 --format='%h %cI %s')\"");
   }
 
   /** Returns notes on why the order of commits could not be checked for some applications. */

@@ -20,10 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Warns about properties whose value may change when a client moves from Spring Cloud Config Server
+ * Finds the properties whose value may change when a client moves from Spring Cloud Config Server
  * to the store. Config Server ranks a value by the kind of file that it comes from, and a layer in
  * the store does not record that. A property is reported only when one of its keys is created, so
- * the warning is not repeated on later runs.
+ * what is already stored does not block later runs.
  */
 final class ConfigServerDifferences {
   private static final Dialect SPRING = Dialect.SPRING;
@@ -80,7 +80,7 @@ final class ConfigServerDifferences {
    */
   private final Map<String, Map<Use, String>> uses = new HashMap<>();
 
-  private final Set<String> notes = new LinkedHashSet<>();
+  private final Set<String> ambiguities = new LinkedHashSet<>();
   private final SortedMap<String, String> ofSeveralNames = new TreeMap<>();
 
   ConfigServerDifferences(ConfigurationFolder folder) {
@@ -123,15 +123,10 @@ final class ConfigServerDifferences {
       return;
     }
     if (file.profile().equals(ProfileExpression.DEFAULT)) {
-      notes.add(
-          ("warning: %s applies only under the profile default, while Spring's configserver: import keeps"
-                  + " it under every profile; move the values that all profiles need to the base file")
+      ambiguities.add(
+          ("%s applies only under the profile default, while Spring's configserver: import keeps"
+                  + " it under every profile; move its values to the base file, in a section with on-profile: default if that is meant")
               .formatted(file.path()));
-    } else if (folder.mayBeApplication(file)) {
-      notes.add(
-          "%s is read as the profile %s of %s; if it is an application, add --known-applications %s"
-              .formatted(
-                  file.path(), file.profile(), one.name(), ConfigurationFolder.stem(file.path())));
     }
   }
 
@@ -150,9 +145,9 @@ final class ConfigServerDifferences {
   }
 
   /**
-   * Warns if an application's base file sets a property that a profile section of the shared file
-   * also sets. The application's value wins in the store, but the section wins in Spring's {@code
-   * configserver:} import.
+   * Records it if an application's base file sets a property that a profile section of the shared
+   * file also sets. The application's value wins in the store, but the section wins in Spring's
+   * {@code configserver:} import.
    */
   private void checkAgainstShared(Comparison one, Source file, Section base, Set<String> created) {
     Map<String, Map<String, Origin>> origins = sharedSections.isEmpty() ? Map.of() : origins(one);
@@ -169,9 +164,9 @@ final class ConfigServerDifferences {
                 if ((shared.isNew || created.contains(root))
                     && !overridden
                     && !shared.values.equals(values(entries))) {
-                  notes.add(
-                      ("warning: %s of %s wins over a profile section of %s, while the section wins in"
-                              + " Spring's configserver: import; to keep that, move the section to a profile's file")
+                  ambiguities.add(
+                      ("%s of %s wins over a profile section of %s, while the section wins in"
+                              + " Spring's configserver: import; move the section to a profile's file, or set the property for that profile in the application's files")
                           .formatted(entries.get(0).name(), file.path(), shared.file.path()));
                 }
               }
@@ -241,8 +236,9 @@ final class ConfigServerDifferences {
     return values;
   }
 
-  List<String> notes() {
-    return List.copyOf(notes);
+  /** Returns what Config Server's clients read differently from each other, with the remedies. */
+  List<String> ambiguities() {
+    return List.copyOf(ambiguities);
   }
 
   /**

@@ -11,7 +11,8 @@ import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Message;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.formats.text.Position;
+import io.holdfast.formats.text.ShortList;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.cli.plan.PublishedDialects;
@@ -21,6 +22,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +46,7 @@ final class ConfigurationFolder {
    */
   private static final int FILE_MEBIBYTES_MAX = 16;
 
+  private static final int NAMED_MAX = 100;
   private static final int RANK_OF_OWN_FOLDER = 1;
   private static final int RANK_OF_OWN_NAME = 2;
 
@@ -58,7 +61,17 @@ final class ConfigurationFolder {
   private final Predicate<String> asWritten;
   private final SortedMap<String, List<Source>> applications = new TreeMap<>();
   private final List<String> skipped = new ArrayList<>();
-  private final Set<String> guessed = new TreeSet<>();
+  private final List<AmbiguousFiles.File> guessed = new ArrayList<>();
+  private final List<AmbiguousFiles.File> ambiguous = new ArrayList<>();
+  private final Optional<SearchedLayout> searched;
+  private final Checkout checkout;
+
+  /** The paths of all files that are not excluded, at any depth. */
+  private final List<String> paths;
+
+  /** The tracked paths that this checkout lacks. */
+  private final List<String> unavailable;
+
   private final List<String> excludedPaths = new ArrayList<>();
   private final String unmanagedText;
   private final Unmanaged unmanaged;
@@ -75,24 +88,20 @@ final class ConfigurationFolder {
     options.check();
     excluded = matcher("--exclude", options.excluded());
     asWritten = matcher("--as-written", options.asWritten());
-    List<String> flat = new ArrayList<>();
-    for (String name : list("")) {
-      if (Files.isDirectory(directory.resolve(name))) {
-        addFolder(name);
-      } else if (isConfiguration(name) && Syntax.ofName(name).orElseThrow() != Syntax.JSON) {
-        flat.add(name);
-      } else if (!name.equals(Unmanaged.FILE)) {
-        skipped.add(name);
-      }
+    searched = options.searchPaths().map(search -> new SearchedLayout(this, options, search));
+    paths = filesUnder("", this::list);
+    searched.ifPresentOrElse(layout -> skipped.addAll(layout.assign(paths)), this::addTop);
+    if (!ambiguous.isEmpty()) {
+      AmbiguousFiles.refuse(Stream.concat(ambiguous.stream(), guessed.stream()).toList());
     }
-    addFlat(flat);
-    Checkout checkout = new Checkout(directory, "");
+    checkout = new Checkout(directory, "");
     for (String path : checkout.conflictsWithoutMarkers()) {
       if (isConfiguration(path) && !excluded.test(path) && !asWritten.test(path)) {
         throw invalid(path, "an unresolved merge conflict; see git status");
       }
     }
-    excludeUnavailable(checkout.notCheckedOut());
+    unavailable = checkout.notCheckedOut();
+    excludeUnavailable(unavailable);
     for (String name : options.applications()) {
       if (skipped.contains(name) && !applications.containsKey(name)) {
         // The user has named an application, but its entry is a file instead of a folder. Fail, or
@@ -102,7 +111,7 @@ final class ConfigurationFolder {
     }
     unmanagedText =
         Files.exists(directory.resolve(Unmanaged.FILE), LinkOption.NOFOLLOW_LINKS)
-            ? parse(Unmanaged.FILE, content -> FileText.detect(content, false).text())
+            ? parse(Unmanaged.FILE, content -> FileText.read(content, false).text())
             : "";
     try {
       unmanaged = Unmanaged.parse(unmanagedText, options.root(), applications.keySet());
@@ -144,12 +153,15 @@ final class ConfigurationFolder {
    * ConfigMap's ..data.
    */
   private List<String> list(String folder) {
+    return listAll(folder).stream().filter(name -> !exclude(child(folder, name))).toList();
+  }
+
+  private List<String> listAll(String folder) {
     try (Stream<Path> entries = Files.list(directory.resolve(folder))) {
       return entries
           .filter(
               entry -> !entry.getFileName().toString().startsWith(".") || !Files.isDirectory(entry))
           .map(entry -> entry.getFileName().toString())
-          .filter(name -> !exclude(folder.isEmpty() ? name : folder + "/" + name))
           .sorted()
           .toList();
     } catch (IOException unreadable) {
@@ -159,9 +171,51 @@ final class ConfigurationFolder {
     }
   }
 
+  private static String child(String folder, String name) {
+    return folder.isEmpty() ? name : folder + "/" + name;
+  }
+
+  /** Returns the folder of a path, with a slash at its end; empty at the top. */
+  static String parent(String path) {
+    return path.substring(0, path.lastIndexOf('/') + 1);
+  }
+
+  static String name(String path) {
+    return path.substring(parent(path).length());
+  }
+
+  private List<String> filesUnder(String folder, Function<String, List<String>> lister) {
+    List<String> files = new ArrayList<>();
+    for (String name : lister.apply(folder)) {
+      String path = child(folder, name);
+      if (!Files.isDirectory(directory.resolve(path))) {
+        files.add(path);
+      } else if (mayEnter(path)) {
+        files.addAll(filesUnder(path, lister));
+      }
+    }
+    return files;
+  }
+
+  /** Returns false for a link that forms a cycle, or that leads out from below the top. */
+  private boolean mayEnter(String folder) {
+    try {
+      Path real = directory.resolve(folder).toRealPath();
+      for (Path above = Path.of(folder).getParent(); above != null; above = above.getParent()) {
+        if (directory.resolve(above).toRealPath().startsWith(real)) {
+          return false;
+        }
+      }
+      Path top = directory.toRealPath();
+      return !top.startsWith(real)
+          && (real.startsWith(top) || options.followsExternalLinks() || !folder.contains("/"));
+    } catch (IOException unreadable) {
+      throw invalid(folder, Reasons.of(unreadable));
+    }
+  }
+
   /**
-   * Adds a path to the excluded paths if {@code --exclude} matches it. Returns true only if it
-   * matches and was not added before.
+   * Adds a path to the excluded paths if {@code --exclude} matches it, and returns whether it does.
    */
   private boolean exclude(String path) {
     return excluded.test(path) && excludedPaths.add(path);
@@ -179,13 +233,32 @@ final class ConfigurationFolder {
    * Returns the profile in a file name of the form {@code name-profile}, an empty string for {@code
    * name} itself, or empty if the file has another name.
    */
-  private static Optional<String> profile(String stem, String name) {
+  static Optional<String> profile(String stem, String name) {
     if (stem.equals(name)) {
       return Optional.of("");
     }
     return stem.startsWith(name + "-") && stem.length() > name.length() + 1
         ? Optional.of(stem.substring(name.length() + 1))
         : Optional.empty();
+  }
+
+  /** Returns whether Config Server reads files of this kind. It reads no JSON. */
+  static boolean isYamlOrProperties(String name) {
+    return isConfiguration(name) && Syntax.ofName(name).orElseThrow() != Syntax.JSON;
+  }
+
+  private void addTop() {
+    List<String> flat = new ArrayList<>();
+    for (String name : list("")) {
+      if (Files.isDirectory(directory.resolve(name))) {
+        addFolder(name);
+      } else if (isYamlOrProperties(name)) {
+        flat.add(name);
+      } else if (!name.equals(Unmanaged.FILE)) {
+        skipped.add(name);
+      }
+    }
+    addFlat(flat);
   }
 
   private void addFolder(String application) {
@@ -220,40 +293,36 @@ final class ConfigurationFolder {
             options.knownApplications());
     boolean spring = files.stream().anyMatch(file -> profile(stem(file), SHARED).isEmpty());
     for (String file : files) {
-      List<String> readings = names.applications(stem(file));
-      if (readings.size() > 1) {
-        throw ambiguous(file, readings);
-      }
-      String application = readings.get(0);
-      String profile = profile(stem(file), application).orElseThrow();
-      if (names.isGuess(application, profile)) {
-        guessed.add(file);
-      }
-      add(
-          application,
-          new Source(file, profile, application.equals(SHARED) ? 0 : RANK_OF_OWN_NAME, spring));
+      applicationOf(file, names)
+          .ifPresent(
+              application -> {
+                String profile = profile(stem(file), application).orElseThrow();
+                int rank = application.equals(SHARED) ? 0 : RANK_OF_OWN_NAME;
+                add(application, new Source(file, profile, rank, spring));
+              });
     }
   }
 
-  private CommandFailure ambiguous(String file, List<String> applications) {
-    String readings =
-        applications.stream()
-            .map(
-                name ->
-                    profile(stem(file), name)
-                        .filter(profile -> !profile.isEmpty())
-                        .map(profile -> "the profile " + profile + " of " + name)
-                        .orElse("the application " + name))
-            .collect(Collectors.joining(", or "));
-    return CommandFailure.usage(
-        TerminalText.line(directory.resolve(file) + " is ambiguous: it can be " + readings),
-        TerminalText.line(
-            "Name its application, as in --known-applications "
-                + applications.get(0)
-                + ", or skip the file with --exclude."));
+  /** Returns the application that a file is named after; empty if that is ambiguous. */
+  Optional<String> applicationOf(String path, FlatNames names) {
+    String stem = stem(name(path));
+    List<String> readings = names.applications(stem);
+    if (readings.size() > 1) {
+      ambiguous.add(new AmbiguousFiles.File(path, stem, readings));
+      return Optional.empty();
+    }
+    String application = readings.get(0);
+    if (names.isGuess(application, profile(stem, application).orElseThrow())) {
+      guessed.add(new AmbiguousFiles.File(path, stem, List.of(application, stem)));
+    }
+    return Optional.of(application);
   }
 
-  private void add(String application, Source file) {
+  void addAmbiguous(AmbiguousFiles.File file) {
+    ambiguous.add(file);
+  }
+
+  void add(String application, Source file) {
     if (!FolderOptions.isName(application)
         || !(file.profile().isEmpty() || FolderOptions.isName(file.profile()))) {
       throw invalid(
@@ -297,11 +366,82 @@ final class ConfigurationFolder {
   }
 
   /**
-   * Returns whether a file such as {@code orders-api.yml}, which is read as a profile of {@code
-   * orders}, could also be an application of its own.
+   * Returns the files such as {@code orders-api.yml}, which is read as a profile of {@code orders}
+   * but could also be an application of its own.
    */
-  boolean mayBeApplication(Source file) {
-    return guessed.contains(file.path());
+  List<AmbiguousFiles.File> guessed() {
+    return guessed;
+  }
+
+  Checkout checkout() {
+    return checkout;
+  }
+
+  /**
+   * Returns whether a file has the precedence that it has in Config Server. Without search paths,
+   * the files in folders, which {@code pull} writes, map to the layers unchanged.
+   */
+  boolean ranksAsInConfigServer(Source file) {
+    return options.isLayoutOfConfigServer(file);
+  }
+
+  List<String> filesBeside(String path) {
+    return paths.stream().filter(other -> parent(other).equals(parent(path))).toList();
+  }
+
+  boolean hasFileNamed(String name) {
+    return Stream.concat(paths.stream(), excludedPaths.stream())
+        .anyMatch(path -> name(path).equals(name));
+  }
+
+  boolean isUnavailable(String path) {
+    return unavailable.stream().anyMatch(absent -> (path + "/").startsWith(absent + "/"));
+  }
+
+  private Stream<Source> sources() {
+    return applications.values().stream().flatMap(List::stream);
+  }
+
+  boolean isBaseFile(String path) {
+    return sources().anyMatch(file -> file.path().equals(path) && file.profile().isEmpty());
+  }
+
+  /**
+   * Fails if the folder has a configuration file that belongs to no application and that no file
+   * imports.
+   */
+  void requireAllRead() {
+    Set<String> unread = new TreeSet<>();
+    paths.stream().filter(this::mayBeServed).forEach(unread::add);
+    sources().forEach(file -> unread.remove(file.path()));
+    for (List<Source> files : applications.values()) {
+      if (!unread.isEmpty() && files.stream().anyMatch(file -> contains(file.path(), "import"))) {
+        readWithImports(files, options.givenDialect()).stream()
+            .flatMap(file -> file.withImported().stream())
+            .map(file -> file.source().path())
+            .filter(unread::remove)
+            .forEach(skipped::remove);
+      }
+    }
+    if (!unread.isEmpty()) {
+      throw CommandFailure.usage(
+          "no application would get these files of "
+              + directory
+              + ": "
+              + ShortList.of(unread, NAMED_MAX),
+          "Give Config Server's search paths, as in --search-paths '{profile}' or"
+              + " '{application}/{profile}'. Otherwise move each file to the top as NAME-PROFILE.yml"
+              + " or .properties, which an XML file must be converted to, or skip it with --exclude.");
+    }
+  }
+
+  private boolean mayBeServed(String path) {
+    return isYamlOrProperties(name(path))
+        || (path.endsWith(".xml") && contains(path, "<!DOCTYPE properties"));
+  }
+
+  private boolean contains(String path, String text) {
+    return parse(path, content -> FileText.detect(content, true).text().contains(text));
   }
 
   List<String> skipped() {
@@ -326,7 +466,16 @@ final class ConfigurationFolder {
   Set<String> excludedProfiles(String application, boolean copies) {
     Set<String> profiles = new TreeSet<>();
     for (String path : excludedPaths) {
-      if (path.equals(application)) {
+      if (searched.isPresent()) {
+        boolean isFolder = Files.isDirectory(directory.resolve(path));
+        if (isFolder && unavailable.contains(path)) {
+          profiles.add("");
+        }
+        (isFolder ? filesUnder(path, this::listAll) : List.of(path))
+            .stream()
+                .filter(file -> isConfiguration(name(file)))
+                .forEach(file -> searched.get().addProfiles(file, application, copies, profiles));
+      } else if (path.equals(application)) {
         profiles.add("");
       } else if (path.startsWith(application + "/")) {
         inFolder(application, path.substring(application.length() + 1))
@@ -347,30 +496,45 @@ final class ConfigurationFolder {
   List<ApplicationFile> read(String application, PublishedDialects dialects) {
     List<ApplicationFile> parsed =
         read(files(application), options.dialectOf(application, dialects));
-    return parsed.stream().allMatch(ApplicationFile::isDialectKnown)
-        ? parsed
-        : dialects
-            .of(options.target(application))
-            .presumed()
-            .map(presumed -> read(files(application), Optional.of(presumed)))
-            .orElse(parsed);
+    if (!parsed.stream().allMatch(ApplicationFile::isDialectKnown)) {
+      Optional<Dialect> presumed = dialects.of(options.target(application)).presumed();
+      return presumed.isPresent() ? read(files(application), presumed) : parsed;
+    }
+    return parsed;
   }
 
   /**
-   * Parses the given files of one application.
+   * Parses the given files of one application, with the files that they import.
    *
    * @throws CommandFailure if a file is invalid; the message has its path and the line
    */
   List<ApplicationFile> read(List<Source> sources, Optional<Dialect> dialect) {
-    List<ApplicationFile> files = sources.stream().map(one -> read(one, dialect)).toList();
-    try {
-      return ApplicationFile.inOneDialect(files, dialect);
-    } catch (IllegalArgumentException invalid) {
-      throw CommandFailure.usage(TerminalText.line(invalid.getMessage()), "");
-    }
+    return readWithImports(sources, dialect).stream()
+        .filter(
+            file -> sources.contains(file.source()) || options.hasProfile(file.source().profile()))
+        .toList();
   }
 
-  private ApplicationFile read(Source source, Optional<Dialect> dialect) {
+  private List<ApplicationFile> readWithImports(List<Source> sources, Optional<Dialect> dialect) {
+    List<ApplicationFile> files = sources.stream().map(one -> read(one, dialect)).toList();
+    try {
+      files = ApplicationFile.inOneDialect(files, dialect);
+    } catch (IllegalArgumentException invalid) {
+      throw CommandFailure.usage(invalid.getMessage(), "");
+    }
+    if (files.stream().noneMatch(ImportedFiles::areIn)) {
+      return files;
+    }
+    Optional<Dialect> common = Optional.of(files.get(0).dialect());
+    List<ApplicationFile> shared =
+        allFiles(SHARED).stream()
+            .filter(file -> file.profile().isEmpty() && !sources.contains(file))
+            .map(file -> read(file, common))
+            .toList();
+    return new ImportedFiles(this, common).addTo(files, shared);
+  }
+
+  ApplicationFile read(Source source, Optional<Dialect> dialect) {
     return parse(
         source.path(),
         content -> {
@@ -380,6 +544,34 @@ final class ConfigurationFolder {
               ? parser.get()
               : CheckoutContent.parse(content, properties, parser);
         });
+  }
+
+  /**
+   * Rejects a file that needs an unknown dialect, or has {@code {cipher}} values. Config Server
+   * decrypts those, but the store does not, so an application would get the ciphertext.
+   */
+  void check(ApplicationFile file) {
+    List<ApplicationFile> parts = new ArrayList<>(file.withImported());
+    // A file includes the entries of those that it imports, so report these first.
+    Collections.reverse(parts);
+    for (ApplicationFile part : parts) {
+      Optional<Position> cipher = part.firstCipher();
+      if (cipher.isPresent() && !options.keepsCiphers()) {
+        throw invalid(
+            part.source().path(),
+            cipher.get(),
+            "the store does not decrypt {cipher} values",
+            "Replace them with placeholders or their plain text. If the application decrypts them itself, add --keep-ciphers.");
+      }
+    }
+    Optional<Position> undecided = file.needForDialect();
+    if (undecided.isPresent()) {
+      throw invalid(
+          file.source().path(),
+          undecided.get(),
+          "Spring Boot and SmallRye Config read this file differently",
+          "Add --dialect spring, which reads it as Config Server does, or --dialect smallrye.");
+    }
   }
 
   private <T> T parse(String path, Function<byte[], T> parser) {
@@ -400,7 +592,7 @@ final class ConfigurationFolder {
       throw invalid(path, Reasons.of(unreadable));
     } catch (InvalidFileException invalid) {
       throw CommandFailure.usage(
-          TerminalText.line(file + ", " + Message.of(invalid).worded(ApplicationFile.WORDING)), "");
+          file + ", " + Message.of(invalid).worded(ApplicationFile.WORDING), "");
     } catch (IllegalArgumentException unfit) {
       throw invalid(path, unfit.getMessage());
     }
@@ -409,19 +601,24 @@ final class ConfigurationFolder {
   /**
    * Merges the parsed files of one application into one set of properties for each layer.
    *
-   * @param inherited the properties from files that all applications share, by profile and name
+   * @param shared the shared files that can win over these, and the names to take from each
    * @throws CommandFailure if the result cannot be stored as keys
    */
   static ApplicationFiles merge(
-      List<ApplicationFile> files, Map<String, Map<String, ApplicationFiles.Setting>> inherited) {
+      List<ApplicationFile> files, Map<ApplicationFile, Predicate<String>> shared) {
     try {
-      return new ApplicationFiles(files, inherited);
+      return new ApplicationFiles(files, shared);
     } catch (IllegalArgumentException unfit) {
-      throw CommandFailure.usage(TerminalText.line(unfit.getMessage()), "");
+      throw CommandFailure.usage(unfit.getMessage(), "");
     }
   }
 
-  private CommandFailure invalid(String path, String problem) {
-    return CommandFailure.usage(TerminalText.line(directory.resolve(path) + ": " + problem), "");
+  CommandFailure invalid(String path, Position position, String problem, String remedy) {
+    return CommandFailure.usage(
+        directory.resolve(path) + ", line " + position.line() + ": " + problem, remedy);
+  }
+
+  CommandFailure invalid(String path, String problem) {
+    return CommandFailure.usage(directory.resolve(path) + ": " + problem, "");
   }
 }

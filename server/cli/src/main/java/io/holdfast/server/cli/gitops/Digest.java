@@ -1,30 +1,21 @@
 package io.holdfast.server.cli.gitops;
 
-import java.nio.ByteBuffer;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Longs;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 
 /** The SHA-256 hash of a sequence of values. */
 final class Digest {
-  private final MessageDigest hash;
-
-  Digest() {
-    try {
-      hash = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
-  }
+  private final Hasher hash = Hashing.sha256().newHasher();
 
   Digest add(long number) {
-    hash.update(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+    hash.putBytes(Longs.toByteArray(number));
     return this;
   }
 
   Digest add(byte[] bytes) {
-    add(bytes.length).hash.update(bytes);
+    add(bytes.length).hash.putBytes(bytes);
     return this;
   }
 
@@ -34,6 +25,6 @@ final class Digest {
 
   /** Finishes the hash, and returns it in hexadecimal. */
   String text() {
-    return HexFormat.of().formatHex(hash.digest());
+    return hash.hash().toString();
   }
 }

@@ -8,7 +8,7 @@ import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.schema.Placeholder;
 import io.holdfast.server.cli.content.Change;
-import io.holdfast.server.cli.content.KeyContent;
+import io.holdfast.server.cli.rpc.KeyContent;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;

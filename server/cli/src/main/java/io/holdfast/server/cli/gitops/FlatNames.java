@@ -84,6 +84,18 @@ final class FlatNames {
     return readings;
   }
 
+  static boolean isUsualProfile(String name) {
+    return USUAL_PROFILES.contains(name);
+  }
+
+  /** Returns whether a file name is certainly not that of an application alone. */
+  boolean hasProfile(String stem) {
+    return !given.contains(stem)
+        && (stem.startsWith(Layer.SHARED + "-")
+            || beginnings(stem).stream()
+                .anyMatch(name -> isUsualProfile(stem.substring(name.length() + 1))));
+  }
+
   /**
    * Returns whether the only evidence for this profile is the file's name, as when {@code
    * orders-api.yml} is read as the profile {@code api} because {@code orders.yml} exists.

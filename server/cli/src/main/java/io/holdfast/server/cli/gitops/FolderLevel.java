@@ -3,10 +3,11 @@ package io.holdfast.server.cli.gitops;
 import static io.holdfast.formats.layers.Layer.SHARED;
 
 import io.holdfast.driver.Connection;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.cli.access.CommandFailure;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Detects a folder argument at the wrong level: one application's folder, or the parent of the
- * folder of all applications.
+ * folder of all applications. Also detects names that may stand for the wrong level.
  */
 final class FolderLevel {
   private final ConfigurationFolder folder;
@@ -34,14 +35,15 @@ final class FolderLevel {
 
   /** Throws a {@link CommandFailure} if the user has most likely meant another folder. */
   void check() {
+    if (options.searchPaths().isPresent()) {
+      return;
+    }
     if (isTooDeep()) {
       throw CommandFailure.usage(
-              TerminalText.line(
-                  "%s is probably one level too deep: it looks like the folder of one application, but its files would go to the shared layer"
-                      .formatted(folder.directory())),
-              TerminalText.line(
-                  "Specify %s --application %s. If all applications are to read these files, add --application application."
-                      .formatted(directory.getParent(), directory.getFileName())))
+              "%s is probably one level too deep: it looks like the folder of one application, but its files would go to the shared layer"
+                  .formatted(folder.directory()),
+              "Specify %s --application %s. If all applications are to read these files, add --application application."
+                  .formatted(directory.getParent(), directory.getFileName()))
           .unchanged();
     }
     for (String path : folder.skipped()) {
@@ -50,18 +52,51 @@ final class FolderLevel {
           && isApplication(directory.resolve(entry))
           && folder.applications().stream().noneMatch(this::isKnown)) {
         throw CommandFailure.usage(
-                TerminalText.line(
-                    "%s is probably one level too high: %s looks like an application, but would be skipped"
-                        .formatted(folder.directory(), path)),
-                TerminalText.line(
-                    "Specify %s, or skip it with --exclude %s/%s."
-                        .formatted(
-                            folder.directory().resolve(entry.getName(0)),
-                            entry.getName(0),
-                            entry.getName(1))))
+                "%s is probably one level too high: %s looks like an application, but would be skipped"
+                    .formatted(folder.directory(), path),
+                "Specify %s, or skip it with --exclude %s/%s."
+                    .formatted(
+                        folder.directory().resolve(entry.getName(0)),
+                        entry.getName(0),
+                        entry.getName(1)))
             .unchanged();
       }
     }
+  }
+
+  /**
+   * Throws a {@link CommandFailure} if a name can be that of an application or of a profile, and
+   * neither the options nor the stored layers decide.
+   */
+  void checkNames() {
+    List<String> likeProfiles =
+        folder.applications().stream()
+            .filter(name -> FlatNames.isUsualProfile(name) && options.searchPaths().isEmpty())
+            .filter(name -> !folder.allFiles(name).stream().allMatch(SpringPrecedence::isFlat))
+            .filter(name -> !options.knownApplications().contains(name) && !isKnown(name))
+            .toList();
+    if (!likeProfiles.isEmpty()) {
+      throw CommandFailure.usage(
+          "these folders can be applications or profiles: "
+              + String.join("/, ", likeProfiles)
+              + "/",
+          "Add --search-paths '{profile}' for profiles, or --known-applications "
+              + String.join(",", likeProfiles)
+              + " for applications.");
+    }
+    List<AmbiguousFiles.File> guessed = new ArrayList<>(folder.guessed());
+    if (!guessed.isEmpty()) {
+      List<String> layers = StoredApplication.listLayers(store, options.root()).orElse(List.of());
+      guessed.removeIf(
+          file -> {
+            String owner = file.applications().get(0);
+            String profile = file.profileIn(owner);
+            return !options.hasApplication(owner)
+                || !options.hasProfile(profile)
+                || layers.contains(new ApplicationKeys(options.root(), owner).layer(profile));
+          });
+    }
+    AmbiguousFiles.refuse(guessed);
   }
 
   private boolean isTooDeep() {

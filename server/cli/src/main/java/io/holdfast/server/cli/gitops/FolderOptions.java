@@ -3,12 +3,14 @@ package io.holdfast.server.cli.gitops;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
+import io.holdfast.formats.importing.ApplicationFile.Source;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.plan.DialectOption;
+import io.holdfast.server.cli.plan.LayerPrefix;
 import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.ArrayList;
@@ -21,15 +23,9 @@ import picocli.CommandLine.Option;
 
 /** How a folder is read, and which layers of the store it is compared with. */
 final class FolderOptions {
-  private static final String DEFAULT_PREFIX = "config/";
   private static final Pattern NAME = Pattern.compile("[^/,*\\p{Cntrl}]+");
 
-  @Option(
-      names = "--prefix",
-      paramLabel = "prefix",
-      defaultValue = DEFAULT_PREFIX,
-      description = "What the layers start with (default: ${DEFAULT-VALUE}).")
-  private String prefix = DEFAULT_PREFIX;
+  @Mixin private LayerPrefix prefix = new LayerPrefix();
 
   @Option(
       names = "--application",
@@ -51,6 +47,14 @@ final class FolderOptions {
       split = ",",
       description = "Application names that decide how to read a name such as a-b-c.yml.")
   private List<String> known = new ArrayList<>();
+
+  @Option(
+      names = "--search-paths",
+      paramLabel = "path",
+      split = ",",
+      description =
+          "Read DIR as a Config Server with these search-paths does, such as '{profile}'. Not for pull.")
+  private List<String> searchPaths = new ArrayList<>();
 
   @Option(
       names = "--exclude",
@@ -95,7 +99,7 @@ final class FolderOptions {
   }
 
   String root() {
-    return ProfileLayers.asFolder(prefix);
+    return ProfileLayers.asFolder(prefix.text());
   }
 
   /** Returns the selected applications; an empty list selects all. */
@@ -155,18 +159,24 @@ final class FolderOptions {
     return excluded;
   }
 
-  /**
-   * Returns whether values that are encrypted for Spring Cloud Config Server ({@code {cipher}...})
-   * may be stored as they are. They are refused only with {@code --dialect spring} and without
-   * {@code --keep-ciphers}. Without that dialect they only cause a warning, because earlier
-   * releases accept them.
-   */
-  boolean keepsCiphers() {
-    return keepCiphers || !dialect.given().equals(Optional.of(Dialect.SPRING));
+  Optional<SearchPaths> searchPaths() {
+    return Optional.of(searchPaths).filter(paths -> !paths.isEmpty()).map(SearchPaths::new);
   }
 
+  /** Returns whether a file is in Config Server's layout, and not in the one that pull writes. */
+  boolean isLayoutOfConfigServer(Source file) {
+    return !searchPaths.isEmpty() || SpringPrecedence.isFlat(file);
+  }
+
+  boolean keepsCiphers() {
+    return keepCiphers;
+  }
+
+  /** Returns the value of {@code --dialect}. Search paths imply Spring, as in Config Server. */
   Optional<Dialect> givenDialect() {
-    return dialect.given();
+    return dialect
+        .given()
+        .or(() -> Optional.of(Dialect.SPRING).filter(any -> !searchPaths.isEmpty()));
   }
 
   /**
@@ -175,7 +185,7 @@ final class FolderOptions {
    * instance's status report. Empty if neither says.
    */
   Optional<Dialect> dialectOf(String application, PublishedDialects published) {
-    return dialect.given().or(() -> published.of(target(application)).published());
+    return givenDialect().or(() -> published.of(target(application)).published());
   }
 
   String target(String application) {
@@ -189,12 +199,13 @@ final class FolderOptions {
   /** The command-line arguments that give these options; none for the defaults. */
   List<String> arguments() {
     List<String> words = new ArrayList<>();
-    if (!root().equals(DEFAULT_PREFIX)) {
-      words.add("--prefix=" + prefix);
+    if (!root().equals(Layer.DEFAULT_ROOT)) {
+      words.add("--prefix=" + prefix.text());
     }
     applications.forEach(name -> words.add("--application=" + name));
     profiles.forEach(name -> words.add("--profile=" + name));
     known.forEach(name -> words.add("--known-applications=" + name));
+    searchPaths.forEach(path -> words.add("--search-paths=" + path));
     excluded.forEach(glob -> words.add("--exclude=" + glob));
     asWritten.forEach(glob -> words.add("--as-written=" + glob));
     if (externalLinks) {

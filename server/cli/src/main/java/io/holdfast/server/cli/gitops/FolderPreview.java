@@ -208,8 +208,7 @@ final class FolderPreview {
   /**
    * Returns the findings of a preview for some of its revisions: those with an index from {@code
    * start} (inclusive) to {@code end} (exclusive). Adds a refusal if {@code changes} must be
-   * written in one revision but are too large for that, because etcd and earlier releases do not
-   * report it.
+   * written in one revision but are too large for that, because etcd does not report it.
    */
   private List<Finding> findings(Preview preview, Changes changes, int start, int end) {
     List<Finding> findings = new ArrayList<>(preview.findings());

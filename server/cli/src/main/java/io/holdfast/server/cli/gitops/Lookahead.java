@@ -1,9 +1,9 @@
 package io.holdfast.server.cli.gitops;
 
+import io.holdfast.server.cli.coordination.BlockingWait;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -34,14 +34,12 @@ final class Lookahead {
       for (String name : names) {
         pending.add(CompletableFuture.supplyAsync(() -> prepare.apply(name), threads));
         if (pending.size() == PENDING_MAX) {
-          consume.accept(pending.remove().join());
+          consume.accept(BlockingWait.value(pending.remove()));
         }
       }
       while (!pending.isEmpty()) {
-        consume.accept(pending.remove().join());
+        consume.accept(BlockingWait.value(pending.remove()));
       }
-    } catch (CompletionException failed) {
-      throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
     } finally {
       threads.shutdownNow();
     }

@@ -1,6 +1,6 @@
 package io.holdfast.server.cli.gitops;
 
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.text.TerminalText;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -6,8 +6,8 @@ import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.content.Folder;
-import io.holdfast.server.cli.content.Notes;
 import io.holdfast.server.cli.plan.Findings;
+import io.holdfast.server.cli.text.Notes;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
       "  holdfast plan config-repo -w markdown --out reviewed.plan",
       "",
       "DIR has files such as orders/application.yaml and orders/application-prod.properties, or"
-          + " orders.yml and orders-prod.yml. It needs only read permission. The options"
+          + " orders.yml and orders-prod.yml. It needs only a planner's permissions. The options"
           + " of apply, such as --draft, show what apply would do with them; nothing is written."
     })
 public final class PlanCommand implements Callable<Integer> {
@@ -49,7 +49,7 @@ public final class PlanCommand implements Callable<Integer> {
       description = "Output format: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   private PlanReport.Form form;
 
-  @Option(names = "--exit-code", description = "Exit with 8 if there is something to change.")
+  @Option(names = "--exit-code", description = "Exit with 8 if the store differs from the files.")
   private boolean exitCode;
 
   @Option(names = "--out", paramLabel = "file", description = "Save the plan for holdfast apply.")
@@ -58,8 +58,7 @@ public final class PlanCommand implements Callable<Integer> {
   @Option(
       names = "--fail-on-refusal",
       description =
-          "Exit with 1 also for a refusal that depends on who applies and how, such as a missing"
-              + " permission or approval.")
+          "Also check this user's permissions, and exit with 1 for any refusal, such as a missing approval.")
   private boolean failOnRefusal;
 
   @Override
@@ -70,18 +69,26 @@ public final class PlanCommand implements Callable<Integer> {
         Folder.of(options.root()).action("read", "read"),
         store -> {
           Planner planner =
-              new Planner(store, access, folder, options, planOptions.prune(), out != null);
+              new Planner(
+                  store,
+                  new MaskedReads(store),
+                  access,
+                  folder,
+                  options,
+                  planOptions.prune(),
+                  out != null);
           PlanReport report =
               new PlanReport(spec, form, options.root(), planOptions.reveal(), writeOptions);
+          if (!failOnRefusal) {
+            report.ignorePermissions();
+          }
           planner.plan(report, writeOptions, new CommitOrder(store, directory, writeOptions));
           Refusals refusals = report.refusals();
           if (refusals.any(this::fails)) {
             throw refusals.failure(ExitCodes.FAILED);
           }
           if (refusals.count() > 0) {
-            Notes.print(
-                spec,
-                "warning: apply would fail for this user with these options. " + refusals.remedy());
+            Notes.print(spec, "warning: apply would fail with these options. " + refusals.remedy());
           }
           if (out != null) {
             planner.saved().with(writeOptions).write(out);
@@ -92,8 +99,7 @@ public final class PlanCommand implements Callable<Integer> {
                     + ", for its owner only: it holds no value, but a hash of all files, which can"
                     + " confirm a guess at a secret in them");
           }
-          boolean drift = !planner.changed().isEmpty() || !planner.reverted().isEmpty();
-          return exitCode && drift ? ExitCodes.DRIFT : 0;
+          return exitCode && planner.hasDrift() ? ExitCodes.DRIFT : 0;
         });
   }
 

@@ -7,8 +7,8 @@ final class PlanOptions {
   @Option(
       names = "--prune",
       description =
-          "Delete the properties that the files lack, in the applications that DIR has or"
-              + " --application names, except those in DIR/.holdfast-unmanaged.")
+          "Also delete what others wrote and the files lack, in the applications that DIR has or"
+              + " --application names, except the properties in DIR/.holdfast-unmanaged.")
   private boolean prune;
 
   @Option(names = "--reveal", description = "Print the values of secrets.")

@@ -1,6 +1,5 @@
 package io.holdfast.server.cli.gitops;
 
-import io.holdfast.driver.Bytes;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Preview.Finding;
 import io.holdfast.driver.admin.Preview.Kind;
@@ -9,17 +8,16 @@ import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.LocalProperties;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.Layers;
-import io.holdfast.server.cli.Output;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.content.Change;
-import io.holdfast.server.cli.content.KeyContent;
-import io.holdfast.server.cli.content.LineDifference;
-import io.holdfast.server.cli.content.Notes;
 import io.holdfast.server.cli.gitops.ApplicationDrafts.Step;
 import io.holdfast.server.cli.plan.Findings;
 import io.holdfast.server.cli.plan.PlanJson;
 import io.holdfast.server.cli.plan.PlanText;
+import io.holdfast.server.cli.plan.Plans;
 import io.holdfast.server.cli.plan.RevealHint;
+import io.holdfast.server.cli.text.Notes;
+import io.holdfast.server.cli.text.TerminalText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -55,12 +53,18 @@ final class PlanReport {
   private long violations;
   private long withdrawn;
   private boolean masked;
+  private boolean forAnotherUser;
 
   PlanReport(CommandSpec command, Form form, String root, boolean reveal, WriteOptions write) {
     this.command = command;
     this.form = form;
     options = Plan.Options.DEFAULT.withPrefix(root).withReveal(reveal);
     refusals = new Refusals(root, write);
+  }
+
+  /** Leaves out the permissions that the user lacks, because somebody else applies the plan. */
+  void ignorePermissions() {
+    forAnotherUser = true;
   }
 
   Plan.Options options() {
@@ -83,6 +87,12 @@ final class PlanReport {
     markdown.addNote(note);
   }
 
+  /** Refuses the plan for a reason that the store cannot know. The text has the remedy. */
+  void refuse(String text) {
+    Finding refusal = new Finding(Kind.OTHER, true, 0, "", "", text);
+    generalNotes.add(refuse(refusal));
+  }
+
   void addViolations(long count) {
     violations += count;
   }
@@ -97,6 +107,7 @@ final class PlanReport {
     findings.removeIf(any -> any.kind() == Kind.DRAFT_NAME && entry.drafts().decidesOnName());
     findings.addAll(entry.drafts().refusals());
     findings.addAll(entry.ofCommits());
+    findings.removeIf(any -> forAnotherUser && any.kind() == Kind.PERMISSION);
     List<Change> changes = one.changes().all();
     String files =
         one.name()
@@ -157,10 +168,13 @@ final class PlanReport {
    * If the finding names no key, the line names the application instead.
    */
   private String refuse(String application, Finding found) {
-    Finding refusal =
+    return refuse(
         found.key().isEmpty()
             ? new Finding(found.kind(), true, 0, "", "", application + ": " + found.message())
-            : found;
+            : found);
+  }
+
+  private String refuse(Finding refusal) {
     refusals.add(refusal);
     String line = Findings.line(refusal);
     Notes.print(command, line);
@@ -172,6 +186,10 @@ final class PlanReport {
     String profile = file.source().profile();
     return file.source().path()
         + (profile.isEmpty() ? "" : " as the profile " + profile)
+        + file.withImported().stream()
+            .skip(1)
+            .map(one -> " with " + one.source().path())
+            .collect(Collectors.joining())
         + (file.isDocument() ? " (stored whole, for its profile expressions)" : "");
   }
 
@@ -202,9 +220,7 @@ final class PlanReport {
       return "";
     }
     Set<String> shown =
-        plan.applications().stream()
-            .flatMap(application -> application.profiles().stream())
-            .flatMap(profile -> profile.changes().stream())
+        Plans.changes(plan.applications())
             .flatMap(change -> change.before().stream())
             .map(Plan.Value::key)
             .collect(Collectors.toSet());
@@ -217,15 +233,8 @@ final class PlanReport {
   }
 
   private String text(Change change) {
-    String key = change.key().asUtf8();
-    Optional<Bytes> before = change.before().map(KeyContent::value);
-    Optional<Bytes> after = change.after().map(KeyContent::value);
-    Layers layers = Layers.of(options.prefix());
-    return TerminalText.line(key)
-        + "\n"
-        + (!options.reveal() && change.looksSecret(layers)
-            ? LineDifference.masked(before, after)
-            : LineDifference.of(before, after));
+    boolean secret = !options.reveal() && change.looksSecret(Layers.of(options.prefix()));
+    return TerminalText.line(change.key().asUtf8()) + "\n" + change.difference(secret);
   }
 
   private static Map<String, Object> json(Comparison one, Optional<Plan> plan, List<String> notes) {

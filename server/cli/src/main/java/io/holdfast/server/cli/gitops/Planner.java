@@ -2,29 +2,26 @@ package io.holdfast.server.cli.gitops;
 
 import static io.holdfast.formats.layers.Layer.SHARED;
 
+import io.holdfast.api.internal.Spelling;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.formats.text.Position;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Login;
-import io.holdfast.server.cli.application.SharedLayerUsers;
+import io.holdfast.server.cli.admin.RolloutCommand;
 import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Changes;
+import io.holdfast.server.cli.content.LastingValues;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.cli.plan.SecretKeys;
-import io.holdfast.server.input.Spelling;
-import java.nio.file.Path;
+import io.holdfast.server.cli.rpc.StoreQueries;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -51,6 +48,7 @@ final class Planner {
   private static final int SUGGESTION_DISTANCE_MAX = 2;
 
   private final Connection store;
+  private final StoredApplication.Reader reader;
   private final Access access;
   private final ConfigurationFolder folder;
   private final FolderOptions options;
@@ -69,7 +67,19 @@ final class Planner {
 
   private final SortedMap<String, String> versions = new TreeMap<>();
   private final SortedMap<String, String> changed = new TreeMap<>();
-  private final Digest files = new Digest();
+
+  /** A hash of each application's files. They are combined by name, whatever the order of work. */
+  private final SortedMap<String, String> fileHashes = new TreeMap<>();
+
+  private final EarlierWrites earlier;
+  private final LastingValues lasting;
+  private final List<String> openingNotes = new ArrayList<>();
+
+  /** Why applying the files would not give the applications their values, each with a remedy. */
+  private final Set<String> obstacles = new ConcurrentSkipListSet<>();
+
+  /** Whether a stored key stays that the files lack and that is not declared unmanaged. */
+  private volatile boolean leavesKeys;
 
   /**
    * For each shared layer that changes, in write order: the applications whose changes are written
@@ -98,19 +108,21 @@ final class Planner {
 
   Planner(
       Connection store,
+      StoredApplication.Reader reader,
       Access access,
       ConfigurationFolder folder,
       FolderOptions options,
       boolean prune,
       boolean hashes) {
     this.store = store;
+    this.reader = reader;
     this.access = access;
     this.folder = folder;
     this.options = options;
     this.prune = prune;
     this.hashes = hashes;
     encrypted = SecretKeys.encryptedRanges(store);
-    users = SharedLayerUsers.under(store, options.root());
+    users = StoreQueries.sharedLayerUsers(store, options.root());
     published = new PublishedDialects(store);
     published.load(
         Stream.concat(
@@ -118,16 +130,13 @@ final class Planner {
             .map(options::target)
             .toList());
     spring = new SpringPrecedence(folder, options.dialectOf(SHARED, published));
+    earlier = new EarlierWrites(store, folder.checkout());
+    lasting = LastingValues.forWriting(store, List.of(options.root()), openingNotes::add);
     differences = new ConfigServerDifferences(folder);
   }
 
   private boolean isEncrypted(String key) {
-    for (KeyRange range : encrypted.orElse(List.of())) {
-      if (range.contains(Bytes.utf8(key))) {
-        return true;
-      }
-    }
-    return false;
+    return encrypted.orElse(List.of()).stream().anyMatch(range -> range.contains(Bytes.utf8(key)));
   }
 
   /** Reads an application's files and keys, as they are now. */
@@ -142,16 +151,48 @@ final class Planner {
    */
   private Comparison compare(String name, boolean absent) {
     List<ApplicationFile> parsed = folder.read(name, published);
-    parsed.forEach(this::checkCiphers);
+    parsed.forEach(folder::check);
     ApplicationFiles merged = spring.merge(name, parsed);
     // With --prune, fail unless the user may read all profiles, since any may have keys to delete.
     StoredApplication stored =
         absent
             ? StoredApplication.empty(options.root(), name)
-            : StoredApplication.read(store, access, options, name, merged.layers().keySet(), prune);
+            : StoredApplication.read(
+                store, reader, access, options, name, merged.layers().keySet(), prune);
+    Comparison found = corrected(parsed, merged, stored);
+    LastingValues own = lasting.under(stored.place().ownPrefixes());
+    Changes changes =
+        own.spare(
+            found.changes(),
+            () -> compare(parsed, merged, found.stored().with(own)).changes(),
+            found.update().notes()::add);
+    return new Comparison(parsed, merged, found.stored(), found.update(), changes);
+  }
+
+  private Comparison corrected(
+      List<ApplicationFile> parsed, ApplicationFiles merged, StoredApplication stored) {
+    Comparison found = compare(parsed, merged, stored);
+    return reader
+        .corrected(stored, found.changes().all())
+        .map(real -> compare(parsed, merged, real))
+        .orElse(found);
+  }
+
+  private Comparison compare(
+      List<ApplicationFile> parsed, ApplicationFiles merged, StoredApplication stored) {
+    String name = stored.name();
+    // --prune deletes an application without files only if --application names it.
+    boolean prunes =
+        prune && (folder.applications().contains(name) || !options.applications().isEmpty());
     ApplicationUpdate update =
         new ApplicationUpdate(
-            merged, stored, options, unmanaged(name, parsed), prune, this::isEncrypted);
+            merged,
+            stored,
+            options,
+            unmanaged(name, parsed),
+            prunes,
+            (profile, revision) -> earlier.include(stored.place(), profile, revision),
+            this::isEncrypted);
     return new Comparison(parsed, merged, stored, update, update.changes());
   }
 
@@ -162,26 +203,13 @@ final class Planner {
   }
 
   /**
-   * Rejects {@code {cipher}} values. Config Server decrypts them, but the store does not, so an
-   * application would get the ciphertext.
-   */
-  private void checkCiphers(ApplicationFile file) {
-    Optional<Position> first = file.firstCipher();
-    if (first.isPresent() && !options.keepsCiphers()) {
-      throw CommandFailure.usage(
-          TerminalText.line(
-              "%s, line %d: the store does not decrypt {cipher} values"
-                  .formatted(folder.directory().resolve(file.source().path()), first.get().line())),
-          "Replace them with placeholders or their plain text. If the application decrypts them itself, add --keep-ciphers.");
-    }
-  }
-
-  /**
    * Reports all selected applications, with the store's findings for writing them with these
    * options.
    */
   void plan(PlanReport report, WriteOptions write, CommitOrder order) {
     SortedSet<String> names = selected();
+    Set<String> all = Set.copyOf(names);
+    openingNotes.forEach(report::note);
     if (!folder.skipped().isEmpty()) {
       report.note("skipped, as no application has such a file: " + some(folder.skipped()));
     }
@@ -215,7 +243,7 @@ final class Planner {
           preview.add(next);
         });
     if (drafts.isPresent() && options.applications().isEmpty()) {
-      for (String name : abandoned(drafts.get(), present, report)) {
+      for (String name : abandoned(drafts.get(), all, present, report)) {
         preview.add(entry(compare(name, true), List.of(), drafts, order));
       }
     }
@@ -228,7 +256,7 @@ final class Planner {
                 entry(one, notesOfShared(one, drafts.isPresent()), drafts, order),
                 options.givenDialect(),
                 changed.keySet()));
-    present.ifPresent(all -> noteAbsent(all, report));
+    present.ifPresent(stored -> noteAbsent(stored, all, report));
     noteDifferences(report);
     bounded(List.copyOf(order.notes())).forEach(report::note);
     if (writesProfiles && encrypted.isEmpty()) {
@@ -236,6 +264,7 @@ final class Planner {
           "only administrators see which prefixes are encrypted at rest; a rule for a base layer"
               + " does not cover the layers of its profiles");
     }
+    bounded(List.copyOf(obstacles)).forEach(report::refuse);
     report.end();
   }
 
@@ -270,7 +299,14 @@ final class Planner {
   private List<String> notesOfShared(Comparison one, boolean drafts) {
     List<String> notes = notes(one, Optional.empty());
     if (one.name().equals(SHARED)) {
-      notes.addAll(bounded(spring.outdatedCopies(one, options, published)));
+      notes.addAll(
+          bounded(
+              spring.checkCopies(
+                  one,
+                  options,
+                  published,
+                  other -> compare(other).changes().isEmpty(),
+                  obstacles::add)));
     } else {
       dialectNote(one, drafts).ifPresent(notes::add);
     }
@@ -304,12 +340,15 @@ final class Planner {
    * without files only causes a warning, because it may come from another directory of files.
    */
   private SortedSet<String> abandoned(
-      ApplicationDrafts drafts, Optional<SortedSet<String>> present, PlanReport report) {
+      ApplicationDrafts drafts,
+      Set<String> planned,
+      Optional<SortedSet<String>> present,
+      PlanReport report) {
     SortedSet<String> own = new TreeSet<>();
     Set<String> foreign = new HashSet<>();
     for (Rollout old : drafts.open()) {
       String name = ApplicationKeys.of(old.draft().target()).application();
-      if (folder.applications().contains(name)) {
+      if (planned.contains(name)) {
         continue;
       }
       if (prune
@@ -321,7 +360,7 @@ final class Planner {
         report.note(
             ("warning: the draft %1$s stays, although the folder has no application %2$s; if it"
                     + " came from this folder, run holdfast draft delete %1$s")
-                .formatted(ApplicationDrafts.referenceOf(old), name));
+                .formatted(RolloutCommand.withLayers(old), name));
       }
     }
     own.removeAll(foreign);
@@ -342,22 +381,27 @@ final class Planner {
   }
 
   private SortedSet<String> selected() {
-    new FolderLevel(folder, options, store).check();
+    FolderLevel level = new FolderLevel(folder, options, store);
+    level.check();
+    folder.requireAllRead();
+    level.checkNames();
     if (options.applications().isEmpty()) {
       if (folder.applications().isEmpty()) {
         throw CommandFailure.usage(
-            TerminalText.line(folder.directory() + " contains no configuration files"),
+            folder.directory() + " contains no configuration files",
             "Expected files such as orders/application.yaml or orders.yml.");
       }
       options.requireProfiles(store, folder.applications());
-      return new TreeSet<>(folder.applications());
+      SortedSet<String> names = new TreeSet<>(folder.applications());
+      names.addAll(earlier.applicationsWithoutFiles(folder, reader, access, options));
+      return names;
     }
     for (String name : options.applications()) {
       if (!prune && !folder.applications().contains(name)) {
         throw CommandFailure.usage(
-            TerminalText.line(folder.directory() + " has no files of the application " + name),
+            folder.directory() + " has no files of the application " + name,
             Spelling.nearest(name, folder.applications(), SUGGESTION_DISTANCE_MAX)
-                .map(near -> TerminalText.line("Did you mean " + near + "?"))
+                .map(near -> "Did you mean " + near + "?")
                 .orElse("To delete its keys, add --prune; see also --known-applications."));
       }
     }
@@ -400,7 +444,11 @@ final class Planner {
     }
     if (hashes) {
       versions.put(one.name(), one.stored().version());
-      one.files().forEach(file -> files.add(file.source().path()).add(file.text()));
+      Digest files = new Digest();
+      one.files().stream()
+          .flatMap(file -> file.withImported().stream())
+          .forEach(file -> files.add(file.source().path()).add(file.text()));
+      fileHashes.put(one.name(), files.text());
     }
     if (!one.changes().isEmpty()) {
       changed.put(one.name(), hashes ? one.digestOfChanges() : "");
@@ -455,41 +503,67 @@ final class Planner {
     notes.addAll(bounded(spring.copies(one)));
     spring.dialectNote(one).ifPresent(notes::add);
     notes.addAll(bounded(one.update().notes()));
-    notes.addAll(bounded(HiddenValues.of(one.update(), shared.map(Comparison::update))));
-    if (!prune && one.update().leavesOtherKeys() && pruningDeletesMore(one)) {
-      notes.add(one.name() + " keeps stored keys that its files lack; see --prune");
+    List<String> kept = !prune && one.update().leavesOtherKeys() ? keptFromPruning(one) : List.of();
+    notes.addAll(bounded(checkHidden(one, shared, Set.copyOf(kept))));
+    if (!kept.isEmpty()) {
+      leavesKeys = true;
+      notes.add(
+          "%s keeps keys that its files lack, as this folder is not known to have written them: %s; list them in %s, or see --prune"
+              .formatted(one.name(), some(kept), Unmanaged.FILE));
     }
-
     return notes;
   }
 
   /**
-   * Returns whether running with {@code --prune} would delete more keys, by planning that run. It
-   * is not enough to look for stored keys that the files lack, because pruning keeps some of them,
-   * such as keys with a lease.
+   * Refuses a new value that a stray key would hide, and returns warnings of the other hidden
+   * values. A temporary change is no obstacle, because the value applies after its deadline.
    */
-  private boolean pruningDeletesMore(Comparison one) {
+  private List<String> checkHidden(Comparison one, Optional<Comparison> shared, Set<String> stray) {
+    List<String> warnings = new ArrayList<>();
+    for (HiddenValues.Hidden hidden : HiddenValues.of(one, shared)) {
+      if (hidden.isNew()
+          && stray.contains(hidden.key())
+          && !lasting.byKey().containsKey(Bytes.utf8(hidden.key()))) {
+        obstacles.add(
+            "%s; add it to the files, list it in %s, or delete it with --prune"
+                .formatted(hidden.text(), Unmanaged.FILE));
+      } else {
+        warnings.add("warning: " + hidden.text());
+      }
+    }
+    return warnings;
+  }
+
+  /**
+   * Returns the further keys that {@code --prune} would delete, by planning that run. It is not
+   * enough to look for stored keys that the files lack, because pruning keeps some of them, such as
+   * keys with a lease.
+   */
+  private List<String> keptFromPruning(Comparison one) {
+    Set<Change> deleted = one.update().deletions();
     try {
-      return !one.update()
-          .deletions()
-          .containsAll(
-              new ApplicationUpdate(
-                      one.merged(),
-                      one.stored(),
-                      options,
-                      unmanaged(one.name(), one.files()),
-                      true,
-                      this::isEncrypted)
-                  .deletions());
+      return new ApplicationUpdate(
+              one.merged(),
+              one.stored(),
+              options,
+              unmanaged(one.name(), one.files()),
+              true,
+              (profile, revision) -> false,
+              this::isEncrypted)
+          .deletions().stream()
+              .filter(change -> !deleted.contains(change))
+              .map(change -> change.key().asUtf8())
+              .sorted()
+              .toList();
     } catch (CommandFailure refused) {
       // Planning failed only because of --prune, so there is something to prune. If the user adds
       // the option, the command explains the failure.
-      return true;
+      return List.of("some under " + one.stored().prefix(""));
     }
   }
 
   private void noteDifferences(PlanReport report) {
-    bounded(differences.notes()).forEach(report::note);
+    obstacles.addAll(differences.ambiguities());
     if (!differences.ofSeveralNames().isEmpty()) {
       report.note(
           "a client that lists several names in spring.cloud.config.name can get other values than"
@@ -498,9 +572,9 @@ final class Planner {
     }
   }
 
-  private void noteAbsent(SortedSet<String> present, PlanReport report) {
+  private void noteAbsent(SortedSet<String> present, Set<String> planned, PlanReport report) {
     SortedSet<String> absent = new TreeSet<>(present);
-    absent.removeAll(folder.applications());
+    absent.removeAll(planned);
     if (!absent.isEmpty()) {
       report.note(
           "in the store, but not in the folder: "
@@ -547,8 +621,9 @@ final class Planner {
     return changed;
   }
 
-  Path directory() {
-    return folder.directory();
+  /** Returns whether the store or its drafts differ from the files. Call it after {@link #plan}. */
+  boolean hasDrift() {
+    return !changed.isEmpty() || !reverted.isEmpty() || leavesKeys;
   }
 
   SortedSet<String> reverted() {
@@ -580,6 +655,8 @@ final class Planner {
             versions.computeIfAbsent(layer, this::versionIfReadable);
           }
         });
+    Digest files = new Digest();
+    fileHashes.values().forEach(files::add);
     if (!folder.unmanagedText().isEmpty()) {
       files.add(Unmanaged.FILE);
       folder.unmanagedText().lines().forEach(files::add);
@@ -594,7 +671,7 @@ final class Planner {
             .replace(folder.directory().getFileSystem().getSeparator(), "/"),
         options.arguments(),
         prune,
-        cluster(),
+        SavedPlan.clusterOf(store),
         versions,
         ofFiles,
         changes.text());
@@ -607,26 +684,13 @@ final class Planner {
    */
   private String versionIfReadable(String name) {
     try {
-      return StoredApplication.read(store, access, options, name, Set.of(""), false).version();
+      return StoredApplication.read(store, reader, access, options, name, Set.of(""), false)
+          .version();
     } catch (CommandFailure failed) {
       if (failed.exitCode() != ExitCodes.REFUSED) {
         throw failed;
       }
       return null;
     }
-  }
-
-  /** Returns the cluster's ID, from the first member that responds. */
-  String cluster() {
-    HoldfastException failure = null;
-    for (String endpoint : store.endpoints()) {
-      try {
-        return Long.toHexString(
-            Administration.of(store).maintenance().status(endpoint).clusterId());
-      } catch (HoldfastException failed) {
-        failure = failed;
-      }
-    }
-    throw failure;
   }
 }

@@ -12,22 +12,26 @@ import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredKey;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.cli.Output;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.access.Reasons;
 import io.holdfast.server.cli.content.Folder;
-import io.holdfast.server.cli.content.Notes;
+import io.holdfast.server.cli.content.LastingValues;
+import io.holdfast.server.cli.content.SecretValues;
 import io.holdfast.server.cli.gitops.Unmanaged.Property;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import io.holdfast.server.cli.plan.RevealHint;
 import io.holdfast.server.cli.plan.SecretKeys;
+import io.holdfast.server.cli.rpc.KeyContent;
+import io.holdfast.server.cli.text.Notes;
+import io.holdfast.server.cli.text.TerminalText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,9 +43,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -62,8 +68,7 @@ import picocli.CommandLine.Spec;
       "  holdfast pull config-repo --application orders --force",
       "",
       "Each layer becomes a file such as orders/application-prod.yaml. Files that already give the"
-          + " stored properties are left as they are. The files contain secrets, unless you add"
-          + " --no-secrets. Exits with 1 if an application was not written."
+          + " stored properties are left as they are. Secrets and temporary changes are left out. Exits with 1 if an application was not written."
     })
 public final class PullCommand implements Callable<Integer> {
   /**
@@ -75,18 +80,14 @@ public final class PullCommand implements Callable<Integer> {
           "(?i)(?!(con|prn|aux|nul|com\\d|lpt\\d)(\\..*)?$|[. ])[^\\\\/:*?\"<>|,\\p{Cntrl}]{1,100}(?<![. ])");
 
   /**
-   * Matches a property reference without a default value, such as {@code ${DB_PASSWORD}}. Such a
-   * reference discloses no secret.
-   */
-  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]++:?}");
-
-  /**
    * Matches a line of a YAML or properties file whose whole value is a property reference without a
    * default, such as {@code password: ${DB_PASSWORD}}.
    */
   private static final Pattern PLACEHOLDER_LINE =
       Pattern.compile(
-          "(?m)^[ \\t]*+[\\w.%-]++[ \\t]*+[:=][ \\t]*+[\"']?" + PLACEHOLDER + "[\"']?[ \\t]*+$");
+          "(?m)^[ \\t]*+[\\w.%-]++[ \\t]*+[:=][ \\t]*+[\"']?"
+              + SecretValues.PLACEHOLDER
+              + "[\"']?[ \\t]*+$");
 
   @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
@@ -109,12 +110,12 @@ public final class PullCommand implements Callable<Integer> {
       description = "Replace an application's files if they differ from the store.")
   private boolean force;
 
+  @Option(names = "--with-secrets", description = "Also write the secrets into the files.")
+  private boolean withSecrets;
+
   @Option(
       names = "--no-secrets",
-      description =
-          "Leave out the properties that look like secrets, and list them in "
-              + Unmanaged.FILE
-              + ".")
+      description = "Leave out the secrets, and list them in " + Unmanaged.FILE + " (default).")
   private boolean withoutSecrets;
 
   private final Set<String> foldedNames = new HashSet<>();
@@ -135,6 +136,14 @@ public final class PullCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (options.searchPaths().isPresent()) {
+      throw CommandFailure.usage(
+          "pull writes only its own layout", "Pull into another folder, without --search-paths.");
+    }
+    if (withSecrets && withoutSecrets) {
+      throw CommandFailure.usage(
+          "--with-secrets contradicts --no-secrets", "Use only one of them.");
+    }
     Access access = connection.access();
     try {
       Files.createDirectories(directory);
@@ -176,13 +185,36 @@ public final class PullCommand implements Callable<Integer> {
     for (String name : names) {
       Optional<Dialect> dialect =
           options.givenDialect().or(published.of(options.target(name))::effective);
-      read(store, access, name)
-          .ifPresent(
-              stored -> {
-                secretKeys = secretKeys(store, stored);
-                pull(folder, stored, dialect, spring);
-              });
+      LastingValues.around(
+              store,
+              prefixesOf(name),
+              lasting -> read(store, access, name).map(stored -> examine(store, stored, lasting)))
+          .ifPresent(stored -> pull(folder, stored, dialect, spring));
     }
+  }
+
+  private List<String> prefixesOf(String name) {
+    ApplicationKeys place = new ApplicationKeys(options.root(), name);
+    return options.profiles().isEmpty()
+        ? place.ownPrefixes()
+        : options.profiles().stream().map(place::layer).toList();
+  }
+
+  /** Returns an application with its lasting values, and sets {@link #secretKeys} for those. */
+  private StoredApplication examine(
+      Connection store, StoredApplication stored, LastingValues lasting) {
+    if (lasting.byKey().isEmpty()) {
+      secretKeys = secretKeys(store, stored);
+      return stored;
+    }
+    lasting.notes().forEach(this::note);
+    SortedMap<Bytes, KeyContent> keys = stored.contents();
+    lasting.applyTo(keys);
+    StoredApplication restored = StoredApplication.of(stored.place(), keys);
+    secretKeys = secretKeys(store, restored);
+    SecretValues.among(store, keys, Optional.of(options.root()))
+        .forEach(key -> secretKeys.put(key, true));
+    return restored;
   }
 
   /**
@@ -192,7 +224,9 @@ public final class PullCommand implements Callable<Integer> {
    */
   private Optional<StoredApplication> read(Connection store, Access access, String name) {
     try {
-      return Optional.of(StoredApplication.read(store, access, options, name, Set.of(), true));
+      return Optional.of(
+          StoredApplication.read(
+              store, layers -> layers.read(store, 0), access, options, name, Set.of(), true));
     } catch (CommandFailure failed) {
       if (failed.exitCode() != ExitCodes.REFUSED || !options.applications().isEmpty()) {
         throw failed;
@@ -231,16 +265,14 @@ public final class PullCommand implements Callable<Integer> {
                 .propertiesToShow(options.root(), stored.name(), active, true, "")
                 .properties()) {
           Stream.concat(one.source().stream(), one.hidden().stream())
-              .filter(source -> source.value().filter(PullCommand::isPlaceholder).isEmpty())
+              .filter(source -> source.value().filter(SecretValues::isPlaceholder).isEmpty())
               .forEach(source -> keys.merge(source.key(), one.secret(), Boolean::logicalOr));
         }
       } catch (HoldfastException failed) {
-        if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
-          note(
-              "warning: the secrets of "
-                  + stored.prefix(profile)
-                  + " are recognized only by their names and values: "
-                  + failed.getMessage());
+        // With etcd, only names and the forms of values count. So they do for a file that may have
+        // secrets anyway, where they decide only whether it is private.
+        if (!withSecrets && failed.errorState() != ErrorState.NOT_SUPPORTED) {
+          throw failed;
         }
       }
     }
@@ -251,14 +283,10 @@ public final class PullCommand implements Callable<Integer> {
               .map(key -> Bytes.of(key.toByteArray()))
               .toList();
       SecretKeys.of(store, shared, options.root())
-          .filter(value -> value.value().filter(PullCommand::isPlaceholder).isEmpty())
+          .filter(value -> value.value().filter(SecretValues::isPlaceholder).isEmpty())
           .forEach(value -> keys.put(value.key(), true));
     }
     return keys;
-  }
-
-  private static boolean isPlaceholder(String value) {
-    return PLACEHOLDER.matcher(value).matches();
   }
 
   private void pull(
@@ -278,18 +306,21 @@ public final class PullCommand implements Callable<Integer> {
     }
     omitted.clear();
     Unmanaged unmanaged = folder.unmanaged().of(name, Set.of());
-    PulledFiles pulled =
-        new PulledFiles(
-            all.without(
-                (layer, key) -> isUnmanaged(unmanaged, layer, key) || isLeftOut(name, layer, key)),
-            options,
-            unmanaged,
-            dialect,
-            spring);
+    StoredApplication managed =
+        all.without((layer, key) -> isUnmanaged(unmanaged, layer, key) || isLeftOut(layer, key));
+    Function<StoredApplication, PulledFiles> filesOf =
+        stored -> new PulledFiles(stored, options, unmanaged, dialect, spring);
     List<ApplicationFile> present = folder.read(folder.files(name), dialect);
     List<ApplicationFile> replaced =
         present.stream().filter(file -> options.hasProfile(file.source().profile())).toList();
     try {
+      // Files that already have the stored secrets stay as they are, unless they are to be
+      // replaced.
+      boolean asStored =
+          withSecrets || (!force && !withoutSecrets && filesOf.apply(managed).areGivenBy(present));
+      PulledFiles pulled =
+          filesOf.apply(
+              asStored ? managed : managed.without((layer, key) -> omitsSecret(name, layer, key)));
       if (pulled.areGivenBy(present)) {
         declareOmitted();
         Output.print(TerminalText.line(name) + ": unchanged\n");
@@ -309,7 +340,11 @@ public final class PullCommand implements Callable<Integer> {
         note(RevealHint.UNMASK);
       }
       declareOmitted();
-      write(pulled.stored(), files, replaced);
+      // The profile file of an imported file is not deleted, as other applications may read it.
+      write(
+          pulled.stored(),
+          files,
+          replaced.stream().filter(file -> folder.files(name).contains(file.source())).toList());
     } catch (IllegalArgumentException unfit) {
       note("error: " + name + " is not written: " + unfit.getMessage());
       incomplete = true;
@@ -331,8 +366,7 @@ public final class PullCommand implements Callable<Integer> {
     try {
       Files.writeString(file, unmanagedText);
     } catch (IOException failed) {
-      throw new CommandFailure(
-          ExitCodes.FAILED, "cannot write " + file + ": " + Reasons.of(failed), "");
+      throw CommandFailure.failed("cannot write " + file + ": " + Reasons.of(failed), "");
     }
     note("listed these secrets in " + Unmanaged.FILE + "; commit it, so that --prune keeps them");
   }
@@ -347,21 +381,24 @@ public final class PullCommand implements Callable<Integer> {
     return !entries.isEmpty() && entries.equals(Property.in(layer.profile(), document));
   }
 
-  private boolean isLeftOut(String application, StoredLayer layer, Octets key) {
-    String reason;
-    if (layer.isLeased(key)) {
-      reason = "has a lease";
-    } else if (layer.others().contains(key)) {
-      reason = "gives no property";
-    } else if (withoutSecrets && isSecret(layer, key)) {
-      reason = "is a secret";
-      Property.of(List.of(layer.profile()), layer.names().get(key))
-          .lines(application)
-          .forEach(omitted::add);
-    } else {
+  private boolean isLeftOut(StoredLayer layer, Octets key) {
+    if (!layer.isLeased(key) && !layer.others().contains(key)) {
       return false;
     }
+    String reason = layer.isLeased(key) ? "has a lease" : "gives no property";
     note(layer.prefix() + key + " " + reason + " and is left out");
+    return true;
+  }
+
+  /** Returns whether a key is a secret, and if so, notes that it is left out. */
+  private boolean omitsSecret(String application, StoredLayer layer, Octets key) {
+    if (!isSecret(layer, key)) {
+      return false;
+    }
+    Property.of(List.of(layer.profile()), layer.names().get(key))
+        .lines(application)
+        .forEach(omitted::add);
+    note(layer.prefix() + key + " is a secret and is left out");
     return true;
   }
 
@@ -370,7 +407,7 @@ public final class PullCommand implements Callable<Integer> {
       return false;
     }
     String value = StoredLayer.valueOf(key, layer.all().get(key)).orElseThrow();
-    return !isPlaceholder(value)
+    return !SecretValues.isPlaceholder(value)
         && secretKeys.getOrDefault(
             layer.prefix() + key, Secrets.isKey(layer.names().get(key), Stream.of(value)));
   }
@@ -388,11 +425,10 @@ public final class PullCommand implements Callable<Integer> {
             "the document %s also has unmanaged properties; give these keys of their own"
                 .formatted(layer.prefix() + document.key()));
       }
-      if (withoutSecrets && hasSecret(layer, document)) {
+      if (!withSecrets && hasSecret(layer, document)) {
         throw new IllegalArgumentException(
-            "--no-secrets cannot remove the secret from the document "
-                + layer.prefix()
-                + document.key());
+            "the document %s has a secret; give that a key of its own, or add --with-secrets"
+                .formatted(layer.prefix() + document.key()));
       }
     }
   }
@@ -433,15 +469,12 @@ public final class PullCommand implements Callable<Integer> {
         }
       }
     } catch (IOException failed) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
-          TerminalText.line(
-              "cannot write the files of " + stored.name() + ": " + Reasons.of(failed)),
-          "");
+      throw CommandFailure.failed(
+          "cannot write the files of " + stored.name() + ": " + Reasons.of(failed), "");
     }
     for (StoredLayer layer : stored.layers().values()) {
       for (StoredKey document : layer.documents().values()) {
-        if (!layer.conditionalDocument().equals(Optional.of(document))) {
+        if (!layer.wholeDocument().equals(Optional.of(document))) {
           note("the document " + layer.prefix() + document.key() + " is written as its properties");
         }
       }
@@ -473,9 +506,7 @@ public final class PullCommand implements Callable<Integer> {
     if (secret) {
       PlatformFiles.createPrivateFile(path);
       note(
-          "warning: "
-              + file.source().path()
-              + " contains secrets; review it before you commit it, or use --no-secrets");
+          "warning: " + file.source().path() + " contains secrets; review it before you commit it");
     }
     Files.writeString(path, file.text());
     Output.print("wrote " + TerminalText.line(file.source().path()) + "\n");

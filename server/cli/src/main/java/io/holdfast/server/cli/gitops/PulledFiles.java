@@ -45,7 +45,8 @@ record PulledFiles(
     try {
       ApplicationFiles merged =
           spring.merge(stored.name(), ApplicationFile.inOneDialect(files, dialect));
-      return new ApplicationUpdate(merged, stored, options, unmanaged, true, key -> false);
+      return new ApplicationUpdate(
+          merged, stored, options, unmanaged, true, (profile, revision) -> false, key -> false);
     } catch (CommandFailure unfit) {
       throw new IllegalArgumentException(unfit.getMessage(), unfit);
     }
@@ -87,7 +88,7 @@ record PulledFiles(
     String profile = layer.profile();
     Octets prefix = Octets.utf8(layer.prefix());
     SortedMap<Octets, StoredValue> keys = new TreeMap<>(model.valuesOf(layer.prefix()));
-    Optional<StoredKey> document = layer.conditionalDocument();
+    Optional<StoredKey> document = layer.wholeDocument();
     Syntax own = syntax;
     String stem = "application";
     if (document.isPresent()) {

@@ -2,7 +2,6 @@ package io.holdfast.server.cli.gitops;
 
 import io.holdfast.driver.admin.Preview.Finding;
 import io.holdfast.driver.admin.Preview.Kind;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.plan.Findings;
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -18,8 +16,6 @@ import java.util.function.Predicate;
  * that the error message can suggest a fix for it.
  */
 final class Refusals {
-  private static final Set<Kind> DENIALS =
-      Set.of(Kind.PERMISSION, Kind.APPROVAL, Kind.RESERVED_KEY);
 
   private final Findings remedies;
   private final List<Finding> firsts = new ArrayList<>();
@@ -66,7 +62,7 @@ final class Refusals {
 
   /** The exit code that the refused write would have. */
   int exitCode() {
-    return any(one -> DENIALS.contains(one.kind())) ? ExitCodes.REFUSED : ExitCodes.FAILED;
+    return any(Findings::isDenial) ? ExitCodes.REFUSED : ExitCodes.FAILED;
   }
 
   /**
@@ -77,7 +73,6 @@ final class Refusals {
     Finding first = firsts.get(0);
     String message =
         (count == 1 ? "1 refusal: " : count + " refusals, the first: ") + Findings.describe(first);
-    return new CommandFailure(exitCode, TerminalText.line(message), TerminalText.line(remedy()))
-        .unchanged();
+    return new CommandFailure(exitCode, message, remedy()).unchanged();
   }
 }

@@ -1,15 +1,15 @@
 package io.holdfast.server.cli.gitops;
 
 import io.holdfast.api.internal.PlatformFiles;
+import io.holdfast.driver.Connection;
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.Warnings;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
+import io.holdfast.server.cli.admin.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,8 +79,7 @@ record SavedPlan(
       PlatformFiles.createPrivateFile(file);
       Files.writeString(file, JsonText.of(json) + "\n");
     } catch (IOException failed) {
-      throw new CommandFailure(
-          ExitCodes.FAILED, "cannot write " + file + ": " + Reasons.of(failed), "");
+      throw CommandFailure.failed("cannot write " + file + ": " + Reasons.of(failed), "");
     }
   }
 
@@ -167,10 +166,13 @@ record SavedPlan(
   }
 
   private static CommandFailure stale(String reason) {
-    return new CommandFailure(
-            ExitCodes.FAILED,
-            TerminalText.line("the saved plan is stale: " + reason),
-            "Run holdfast plan again, and review it.")
+    return CommandFailure.failed(
+            "the saved plan is stale: " + reason, "Run holdfast plan again, and review it.")
         .unchanged();
+  }
+
+  /** Returns the cluster's ID, from the first member that responds. */
+  static String clusterOf(Connection store) {
+    return Long.toHexString(StoreOptions.anyStatus(store).clusterId());
   }
 }

@@ -3,68 +3,98 @@ package io.holdfast.server.cli.gitops;
 import io.holdfast.formats.importing.ApplicationFile;
 import io.holdfast.formats.importing.ApplicationFile.Source;
 import io.holdfast.formats.importing.ApplicationFiles;
-import io.holdfast.formats.importing.ApplicationFiles.Setting;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.DialectSigns;
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.plan.PublishedDialects;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Reproduces Spring Cloud Config's precedence, in which {@code application-prod.yml} overrides
  * {@code orders.yml}. In the store, all of an application's layers override the shared ones, so
- * such a shared value is copied into the application's own layer for that profile. Files in the
- * folder {@code application}, as {@code pull} writes them, map to the layers unchanged.
+ * such a shared value is copied into the application's own layer for that profile. The same goes
+ * for a shared file in a later search path. Files in the folder {@code application}, as {@code
+ * pull} writes them, map to the layers unchanged.
  */
 final class SpringPrecedence {
   private final ConfigurationFolder folder;
+
+  /** The shared files that can win over a file of an application. */
+  private final List<ApplicationFile> strong;
+
   private final ApplicationFiles shared;
 
   SpringPrecedence(ConfigurationFolder folder, Optional<Dialect> ofShared) {
     this.folder = folder;
-    shared =
-        ConfigurationFolder.merge(
-            folder.read(
-                folder.files(Layer.SHARED).stream()
-                    .filter(file -> isFlat(file) && !file.profile().isEmpty())
-                    .toList(),
-                ofShared),
-            Map.of());
+    List<Source> sources =
+        folder.files(Layer.SHARED).stream().filter(folder::ranksAsInConfigServer).toList();
+    strong =
+        folder.read(sources, ofShared).stream()
+            .filter(file -> !file.source().profile().isEmpty() || file.source().rank() > 0)
+            .toList();
+    shared = ConfigurationFolder.merge(strong, Map.of());
   }
 
   /** Merges an application's files with the shared values that win over them. */
   ApplicationFiles merge(String application, List<ApplicationFile> files) {
-    if (application.equals(Layer.SHARED) || shared.layers().isEmpty() || !isSpring(files)) {
+    checkFolderAgainstTop(files);
+    if (application.equals(Layer.SHARED) || strong.isEmpty() || !isSpring(files)) {
       return ConfigurationFolder.merge(files, Map.of());
     }
     Predicate<String> hidden = hiddenBy(application, files);
-    shared.documents().values().forEach(document -> check(application, document, hidden));
-    Map<String, Map<String, Setting>> inherited = new TreeMap<>();
-    shared
-        .layers()
-        .forEach(
-            (profile, layer) ->
-                layer.forEach(
-                    (name, setting) -> {
-                      if (hidden.test(name)) {
-                        inherited
-                            .computeIfAbsent(profile, any -> new HashMap<>())
-                            .put(name, setting);
-                      }
-                    }));
+    Map<ApplicationFile, Predicate<String>> inherited = new LinkedHashMap<>();
+    for (ApplicationFile file : strong) {
+      Predicate<String> names =
+          file.source().namedProfile().isEmpty()
+              ? setBy(
+                  files.stream().filter(own -> isBelow(own.source(), file.source())),
+                  files.get(0).dialect())
+              : hidden;
+      if (file.isDocument()) {
+        check(application, file, names);
+      }
+      inherited.put(file, names);
+    }
     return ConfigurationFolder.merge(files, inherited);
+  }
+
+  private static boolean isBelow(Source own, Source ofShared) {
+    return own.namedProfile().isEmpty() && own.rank() < ofShared.rank();
+  }
+
+  /**
+   * Refuses a property that both {@code orders.yml} and {@code orders/application.yml} set. The
+   * former wins without search paths, but the latter in a Config Server that reads both.
+   */
+  private void checkFolderAgainstTop(List<ApplicationFile> files) {
+    for (ApplicationFile top : files) {
+      for (ApplicationFile inner : files) {
+        if (top.dialect() == Dialect.SPRING
+            && isFlat(top.source())
+            && !folder.ranksAsInConfigServer(inner.source())
+            && inner.source().rank() < top.source().rank()
+            && inner.source().profile().equals(top.source().profile())
+            && !Collections.disjoint(top.units(), inner.units())) {
+          throw CommandFailure.usage(
+              top.source().path() + " and " + inner.source().path() + " set the same property",
+              "Set it in one of them, or add --search-paths '{application}' to let the latter win.");
+        }
+      }
+    }
   }
 
   static boolean isSpring(List<ApplicationFile> files) {
@@ -85,10 +115,18 @@ final class SpringPrecedence {
     unselected.removeAll(folder.files(application));
     List<ApplicationFile> all = new ArrayList<>(files);
     all.addAll(folder.read(unselected, Optional.of(dialect)));
+    return setBy(
+        all.stream()
+            .filter(
+                file ->
+                    folder.ranksAsInConfigServer(file.source())
+                        || file.source().profile().isEmpty()),
+        dialect);
+  }
+
+  private static Predicate<String> setBy(Stream<ApplicationFile> files, Dialect dialect) {
     Set<String> hiding = new HashSet<>();
-    all.stream()
-        .filter(file -> isFlat(file.source()) || file.source().profile().isEmpty())
-        .forEach(file -> file.units().stream().map(dialect::visibleRoot).forEach(hiding::add));
+    files.forEach(file -> file.units().stream().map(dialect::visibleRoot).forEach(hiding::add));
     return name -> hiding.contains(dialect.visibleRoot(ProfileNames.plain(name)));
   }
 
@@ -123,16 +161,23 @@ final class SpringPrecedence {
   }
 
   /**
-   * Warns about applications that will miss a change in a shared file such as {@code
+   * Refuses a change, which applications would miss, of a shared file such as {@code
    * application-prod.yml}. A Spring application whose own files set the same property has a copy of
    * the shared value in its own layer. If {@code --application} does not select that application,
    * the copy is not updated.
+   *
+   * @param isCurrent whether an application's stored keys already match its files
+   * @return a warning for each application whose files or keys cannot be read
    */
-  List<String> outdatedCopies(
-      Comparison ofShared, FolderOptions options, PublishedDialects published) {
+  List<String> checkCopies(
+      Comparison ofShared,
+      FolderOptions options,
+      PublishedDialects published,
+      Predicate<String> isCurrent,
+      Consumer<String> refusals) {
     List<String> changed = ofShared.names(ofShared::isOfProfile).toList();
     if (changed.isEmpty()
-        || folder.allFiles(Layer.SHARED).stream().noneMatch(SpringPrecedence::isFlat)) {
+        || folder.allFiles(Layer.SHARED).stream().noneMatch(folder::ranksAsInConfigServer)) {
       return List.of();
     }
     List<String> warnings = new ArrayList<>();
@@ -140,21 +185,20 @@ final class SpringPrecedence {
       try {
         List<ApplicationFile> files =
             options.hasApplication(other) ? List.of() : folder.read(other, published);
-        if (isSpring(files)) {
-          changed.stream()
-              .distinct()
-              .filter(hiddenBy(other, files))
-              .forEach(
-                  name ->
-                      warnings.add(
-                          "warning: the change of %s does not reach %s, whose files set it too, until apply runs with --application %2$s"
-                              .formatted(name, other)));
+        Optional<String> copied =
+            isSpring(files)
+                ? changed.stream().filter(hiddenBy(other, files)).findFirst()
+                : Optional.empty();
+        if (copied.isPresent() && !isCurrent.test(other)) {
+          refusals.accept(
+              "the change of %s does not reach %s, whose files set it too; add --application %2$s"
+                  .formatted(copied.get(), other));
         }
       } catch (CommandFailure invalid) {
         warnings.add(
-            "cannot tell whether "
+            "warning: cannot tell whether "
                 + other
-                + " has copies of shared values: "
+                + " has outdated copies of shared values: "
                 + invalid.getMessage());
       }
     }
@@ -174,9 +218,8 @@ final class SpringPrecedence {
             .findFirst();
     if (name.isPresent()) {
       throw CommandFailure.usage(
-          TerminalText.line(
-              "the files of %s would win over %s, unlike in Spring Cloud Config, for %s"
-                  .formatted(application, document.source().path(), name.get())),
+          "the files of %s would win over %s, unlike in Spring Cloud Config, for %s"
+              .formatted(application, document.source().path(), name.get()),
           "Remove the profile expressions with ! and & from that file, or set the property in only one place.");
     }
   }
@@ -191,7 +234,9 @@ final class SpringPrecedence {
   List<String> copies(Comparison own) {
     List<String> notes = new ArrayList<>();
     List<Source> originals =
-        own.name().equals(Layer.SHARED) ? List.of() : folder.allFiles(Layer.SHARED);
+        own.name().equals(Layer.SHARED)
+            ? List.of()
+            : strong.stream().map(ApplicationFile::source).toList();
     for (String profile : shared.layers().keySet()) {
       String from = own.stored().place().shared().layer(profile);
       String to = own.stored().prefix(profile);

@@ -13,12 +13,14 @@ import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.Denial;
+import io.holdfast.server.cli.content.Change;
 import io.holdfast.server.cli.content.Folder;
-import io.holdfast.server.cli.content.KeyContent;
+import io.holdfast.server.cli.content.LastingValues;
 import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.rpc.KeyContent;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,6 +43,24 @@ import java.util.stream.Stream;
 record StoredApplication(ApplicationKeys place, SortedMap<String, StoredLayer> layers) {
   private static final String RESERVED = "holdfast/";
 
+  /** Reads the keys of layers. */
+  interface Reader {
+    SortedMap<Bytes, KeyContent> read(Folder folder);
+
+    /** Returns the kind of role that the command needs, as {@code grant-application} calls it. */
+    default String role() {
+      return "editor";
+    }
+
+    /**
+     * Returns what is really stored, if some of these changes come only from the way in which the
+     * keys were read.
+     */
+    default Optional<StoredApplication> corrected(StoredApplication stored, List<Change> changes) {
+      return Optional.empty();
+    }
+  }
+
   /** Returns an application without keys. */
   static StoredApplication empty(String root, String name) {
     if ((root + name + "/").startsWith(RESERVED)) {
@@ -58,6 +78,7 @@ record StoredApplication(ApplicationKeys place, SortedMap<String, StoredLayer> l
    */
   static StoredApplication read(
       Connection store,
+      Reader reader,
       Access access,
       FolderOptions options,
       String name,
@@ -69,14 +90,14 @@ record StoredApplication(ApplicationKeys place, SortedMap<String, StoredLayer> l
       profiles = List.of("");
       Folder others = Folder.startingWith(stored.place.profilesPrefix());
       try {
-        stored.addProfiles(others.read(store, 0));
+        stored.addProfiles(reader.read(others));
       } catch (HoldfastException failed) {
         if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
           throw failed;
         }
         if (all || wanted.isEmpty()) {
           throw stored.advised(
-              store, access.explain(others.action("read", "read"), failed), wanted);
+              store, access.explain(others.action("read", "read"), failed), wanted, reader);
         }
         profiles = wanted;
       }
@@ -85,12 +106,13 @@ record StoredApplication(ApplicationKeys place, SortedMap<String, StoredLayer> l
       Folder layer = Folder.of(stored.prefix(profile));
       try {
         Map<Octets, KeyContent> keys = new LinkedHashMap<>();
-        layer.read(store, 0).forEach((key, held) -> keys.put(Octets.of(key.toByteArray()), held));
+        reader.read(layer).forEach((key, held) -> keys.put(Octets.of(key.toByteArray()), held));
         stored.add(profile, keys);
       } catch (HoldfastException failed) {
         CommandFailure reason = access.explain(layer.action("read", "read"), failed);
-        throw failed.errorState() == ErrorState.PERMISSION_DENIED && options.profiles().isEmpty()
-            ? stored.advised(store, reason, wanted)
+        throw failed.errorState() == ErrorState.PERMISSION_DENIED
+            ? stored.advised(
+                store, reason, options.profiles().isEmpty() ? wanted : Set.of(), reader)
             : reason;
       }
     }
@@ -101,7 +123,8 @@ record StoredApplication(ApplicationKeys place, SortedMap<String, StoredLayer> l
    * Changes the remedy of a permission error: a user whose role covers only some profiles needs
    * {@code --profile}, not more permissions.
    */
-  private CommandFailure advised(Connection store, CommandFailure denied, Set<String> wanted) {
+  private CommandFailure advised(
+      Connection store, CommandFailure denied, Set<String> wanted, Reader reader) {
     Set<String> profiles = new TreeSet<>(wanted);
     listLayers(store, place.root())
         .orElse(List.of())
@@ -111,36 +134,33 @@ record StoredApplication(ApplicationKeys place, SortedMap<String, StoredLayer> l
         denied.exitCode(),
         denied.getMessage(),
         profiles.isEmpty()
-            ? "Select the layers with --profile or --application. " + denied.remedy()
-            : TerminalText.line(
-                "Select the layers that this user may read: --profile "
-                    + String.join(",", profiles)));
+            ? ("Select the layers with --profile or --application, or have an administrator run:"
+                    + " holdfast role grant-application ROLE %s --as %s --profile '*'%s")
+                .formatted(
+                    name(),
+                    reader.role(),
+                    place.root().equals(Layer.DEFAULT_ROOT)
+                        ? ""
+                        : " --prefix '" + place.root() + "'")
+            : "Select the layers that this user may read: --profile " + String.join(",", profiles));
   }
 
   static boolean mayRead(Connection store, String prefix) {
-    try {
-      store.range(RangeRequest.of(KeyRange.prefix(prefix)).keysOnly().limit(1));
-      return true;
-    } catch (HoldfastException failed) {
-      if (failed.errorState() != ErrorState.PERMISSION_DENIED) {
-        throw failed;
-      }
-      return false;
-    }
+    return Denial.toEmpty(() -> Folder.startingWith(prefix).hasKeys(store, 0)).isPresent();
   }
 
   /**
    * Returns the key prefixes of the layers under {@code root} that have a key that the user may
    * read. Returns an empty {@code Optional} if the store cannot list layers.
    */
-  private static Optional<List<String>> listLayers(Connection store, String root) {
+  static Optional<List<String>> listLayers(Connection store, String root) {
     return Plans.ifAvailable(() -> Administration.of(store).schemas().layers(root));
   }
 
   /**
    * Returns the names of the applications under {@code root} that have a key that the user may
-   * read. etcd and earlier Holdfast releases cannot list them selectively. There, the result is an
-   * empty {@code Optional} unless the user may read everything under {@code root}.
+   * read. etcd cannot list them selectively. There, the result is an empty {@code Optional} unless
+   * the user may read everything under {@code root}.
    */
   static Optional<SortedSet<String>> names(Connection store, String root) {
     Optional<List<String>> layers = listLayers(store, root);
@@ -183,6 +203,46 @@ record StoredApplication(ApplicationKeys place, SortedMap<String, StoredLayer> l
     if (!keys.isEmpty()) {
       layers.put(profile, new StoredLayer(profile, prefix(profile), keys));
     }
+  }
+
+  /** Returns all keys by their full names. */
+  SortedMap<Bytes, KeyContent> contents() {
+    SortedMap<Bytes, KeyContent> keys = new TreeMap<>();
+    for (StoredLayer layer : layers.values()) {
+      Folder folder = Folder.of(layer.prefix());
+      layer
+          .contents()
+          .forEach((key, held) -> keys.put(folder.key(Bytes.of(key.toByteArray())), held));
+    }
+    return keys;
+  }
+
+  /** Returns an application that has these keys, which are given by their full names. */
+  static StoredApplication of(ApplicationKeys place, SortedMap<Bytes, KeyContent> keys) {
+    Bytes base = Bytes.utf8(place.target());
+    Map<Octets, KeyContent> ofBase = new LinkedHashMap<>();
+    SortedMap<Bytes, KeyContent> ofProfiles = new TreeMap<>();
+    keys.forEach(
+        (key, held) -> {
+          // The base layer's prefix ends with a slash where that of the profiles has a comma.
+          Bytes rest = key.dropFirst(base.length());
+          if (key.startsWith(base)) {
+            ofBase.put(Octets.of(rest.toByteArray()), held);
+          } else {
+            ofProfiles.put(rest, held);
+          }
+        });
+    StoredApplication stored = new StoredApplication(place, new TreeMap<>());
+    stored.add("", ofBase);
+    stored.addProfiles(ofProfiles);
+    return stored;
+  }
+
+  /** Returns a copy with the lasting values of its keys. */
+  StoredApplication with(LastingValues lasting) {
+    SortedMap<Bytes, KeyContent> keys = contents();
+    lasting.applyTo(keys);
+    return of(place, keys);
   }
 
   /** Returns a copy without the matching keys. */

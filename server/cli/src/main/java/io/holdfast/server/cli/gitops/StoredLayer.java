@@ -2,6 +2,7 @@ package io.holdfast.server.cli.gitops;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.formats.importing.ApplicationFile;
+import io.holdfast.formats.importing.ApplicationFiles;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredClaim;
@@ -11,7 +12,7 @@ import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.cli.content.Change;
-import io.holdfast.server.cli.content.KeyContent;
+import io.holdfast.server.cli.rpc.KeyContent;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The keys of one layer, named relative to it. Each is classified as a plain key (one property), a
@@ -141,14 +143,31 @@ final class StoredLayer {
    * application.yaml}, because it has profile conditions that single keys cannot express.
    */
   Optional<StoredKey> conditionalDocument() {
+    return topDocuments().filter(this::isConditional).findFirst();
+  }
+
+  /** Returns the first stored document that has a map whose order matters. */
+  Optional<StoredKey> orderedDocument() {
+    return topDocuments()
+        .filter(
+            key ->
+                key.validSections().stream()
+                    .anyMatch(one -> !ApplicationFiles.orderedMaps(one).isEmpty()))
+        .findFirst();
+  }
+
+  /** Returns the document that {@code pull} writes unchanged, and not as its properties. */
+  Optional<StoredKey> wholeDocument() {
+    return conditionalDocument().or(this::orderedDocument);
+  }
+
+  private Stream<StoredKey> topDocuments() {
     return documents.values().stream()
         .filter(
             key ->
                 key.document()
                     .filter(one -> one.prefix().isEmpty() && one.profile().isEmpty())
-                    .isPresent())
-        .filter(this::isConditional)
-        .findFirst();
+                    .isPresent());
   }
 
   /**

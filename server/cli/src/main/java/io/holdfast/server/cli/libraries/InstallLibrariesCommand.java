@@ -1,8 +1,7 @@
 package io.holdfast.server.cli.libraries;
 
-import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.cli.access.Reasons;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -60,8 +59,7 @@ public final class InstallLibrariesCommand implements Callable<Integer> {
     }
     String home = System.getProperty(HOME_PROPERTY);
     if (home == null) {
-      throw new CommandFailure(
-          ExitCodes.FAILED,
+      throw CommandFailure.failed(
           "this installation has no libraries",
           "Run \"holdfast install-libraries\" from a package or a clone.");
     }
@@ -85,8 +83,7 @@ public final class InstallLibrariesCommand implements Callable<Integer> {
           failure instanceof FileAlreadyExistsException ? "not a directory" : Reasons.of(failure);
       String cause = reason.startsWith(file) ? reason : file + reason;
       String place = repository + ": ";
-      throw new CommandFailure(
-          ExitCodes.FAILED,
+      throw CommandFailure.failed(
           "cannot install the libraries in " + (cause.startsWith(place) ? cause : place + cause),
           "Check that the installation is complete and that the repository is a writable directory,"
               + " or choose another with --local-repository.");
@@ -105,7 +102,7 @@ public final class InstallLibrariesCommand implements Callable<Integer> {
       return Libraries.read(home.resolve("libraries"), home.resolve("app"));
     }
     Path built = LibraryBuild.run(home, spec.commandLine().getErr());
-    return Libraries.read(built, home.resolve("server/target/quarkus-app"));
+    return Libraries.read(built, home.resolve("server/app/target/quarkus-app"));
   }
 
   private static String report(

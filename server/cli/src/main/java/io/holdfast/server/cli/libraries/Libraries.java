@@ -25,8 +25,8 @@ import java.util.zip.ZipOutputStream;
 /**
  * Holdfast's Java libraries, ready to be installed in a local Maven repository.
  *
- * @param directory where the build has collected them, as {@code packaging/libraries/collect.xml}
- *     describes
+ * @param directory where the build has collected them, as {@code
+ *     src/main/packaging/libraries/collect.xml} describes
  * @param files the names of the poms and jars in {@code directory}
  * @param server the directory with the server's files
  * @param serverFiles the files, relative to {@code server}, that are added to the {@code

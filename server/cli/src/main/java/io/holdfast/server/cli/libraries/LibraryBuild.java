@@ -2,7 +2,6 @@ package io.holdfast.server.cli.libraries;
 
 import io.holdfast.api.internal.Platform;
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
@@ -27,7 +26,7 @@ final class LibraryBuild {
           "-B",
           "-ntp",
           "-pl",
-          "packaging/libraries",
+          "src/main/packaging/libraries",
           "-am",
           "-Pwithout-tests",
           "-DskipTests",
@@ -42,7 +41,7 @@ final class LibraryBuild {
    * never}.
    */
   static Path run(Path clone, PrintWriter progress) throws IOException, InterruptedException {
-    Path target = clone.resolve("packaging/libraries/target");
+    Path target = clone.resolve("src/main/packaging/libraries/target");
     Path libraries = target.resolve("libraries");
     if ("never".equals(System.getenv("HOLDFAST_BUILD"))
         && Files.exists(libraries.resolve(Libraries.INDEX))) {
@@ -65,8 +64,8 @@ final class LibraryBuild {
             target.resolve("build.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       lock.lock();
       if (maven.start().waitFor() != 0) {
-        throw new CommandFailure(
-            ExitCodes.FAILED, "the build of the libraries failed", "See the log in " + log + ".");
+        throw CommandFailure.failed(
+            "the build of the libraries failed", "See the log in " + log + ".");
       }
     }
     return libraries;

@@ -1,7 +1,6 @@
 package io.holdfast.server.cli.libraries;
 
 import io.holdfast.server.cli.access.CommandFailure;
-import io.holdfast.server.cli.access.ExitCodes;
 import io.holdfast.server.cli.access.Reasons;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,8 +102,7 @@ final class MavenSettings {
   }
 
   private static CommandFailure unusable(Path settings, String reason) {
-    return new CommandFailure(
-        ExitCodes.FAILED,
+    return CommandFailure.failed(
         "cannot read localRepository from " + settings + ": " + reason,
         "Correct the file, or name the repository with --local-repository.");
   }

@@ -6,7 +6,6 @@ import io.holdfast.driver.WatchBatch;
 import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchListener;
 import io.holdfast.driver.WatchResync;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Hands changes from the watch to whoever writes them; a full queue holds the watch up. */
 final class ChangeQueue implements WatchListener {
@@ -29,11 +29,11 @@ final class ChangeQueue implements WatchListener {
   record Batch(List<WatchEvent> events, boolean listing) {}
 
   private final BlockingQueue<Batch> batches = new ArrayBlockingQueue<>(BATCHES_MAX);
-  private final PrintWriter err;
+  private final Consumer<String> notes;
   private volatile RuntimeException end;
 
-  ChangeQueue(PrintWriter err) {
-    this.err = err;
+  ChangeQueue(Consumer<String> notes) {
+    this.notes = notes;
   }
 
   /**
@@ -64,12 +64,10 @@ final class ChangeQueue implements WatchListener {
   @Override
   public void onResync(WatchResync resync) {
     if (resync.storeReplaced()) {
-      err.println("holdfast: the source cluster was replaced; copying all keys again");
-      err.flush();
+      notes.accept("the source cluster was replaced; copying all keys again");
     }
     if (!resync.complete()) {
-      err.println("holdfast: some deletions may have been missed; run without --rev to avoid this");
-      err.flush();
+      notes.accept("some deletions may have been missed; run without --rev to avoid this");
     }
     put(new Batch(resync.differences(), true));
   }
@@ -84,8 +82,7 @@ final class ChangeQueue implements WatchListener {
 
   @Override
   public void onDisconnected(HoldfastException cause) {
-    err.println("holdfast: source unreachable, reconnecting: " + cause.getMessage());
-    err.flush();
+    notes.accept("source unreachable, reconnecting: " + cause.getMessage());
   }
 
   @Override

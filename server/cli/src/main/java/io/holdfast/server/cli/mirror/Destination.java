@@ -1,5 +1,6 @@
 package io.holdfast.server.cli.mirror;
 
+import com.google.common.collect.Lists;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.DeleteRequest;
@@ -18,8 +19,8 @@ import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.rollout.KeyChange;
 import io.holdfast.driver.rollout.Rollouts;
 import io.holdfast.driver.rollout.Value;
+import io.holdfast.server.cli.content.Folder;
 import io.holdfast.server.reserved.CompanionKey;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Writes events to the other cluster in one revision, and retries while it is unreachable. */
@@ -37,17 +39,16 @@ final class Destination {
 
   private static final int BYTES_MAX = 1 << 20;
   private static final Duration PAUSE = Duration.ofSeconds(1);
-  private static final Bytes TYPE_SUFFIX = Bytes.of(CompanionKey.suffix());
 
   private final Connection store;
   private final PrefixMapping renaming;
-  private final PrintWriter err;
+  private final Consumer<String> notes;
   private boolean hasLargeRevisions = true;
 
-  Destination(Connection store, PrefixMapping renaming, PrintWriter err) {
+  Destination(Connection store, PrefixMapping renaming, Consumer<String> notes) {
     this.store = store;
     this.renaming = renaming;
-    this.err = err;
+    this.notes = notes;
   }
 
   /**
@@ -94,7 +95,7 @@ final class Destination {
     values.forEach(
         (key, value) -> {
           if (CompanionKey.owner(key.toByteArray()).isEmpty()) {
-            Bytes typeKey = key.concat(TYPE_SUFFIX);
+            Bytes typeKey = Folder.typeKey(key);
             Optional<Bytes> type = values.getOrDefault(typeKey, Optional.empty());
             changes.add(
                 new KeyChange(
@@ -162,9 +163,7 @@ final class Destination {
 
   private List<TxnResult> transactions(List<Operation> operations) {
     List<TxnResult> results = new ArrayList<>();
-    for (int start = 0; start < operations.size(); start += OPERATIONS_MAX) {
-      List<Operation> part =
-          operations.subList(start, Math.min(operations.size(), start + OPERATIONS_MAX));
+    for (List<Operation> part : Lists.partition(operations, OPERATIONS_MAX)) {
       results.add(retrying(() -> store.txn(new TxnRequest(List.of(), part, List.of()))));
     }
     return results;
@@ -179,8 +178,7 @@ final class Destination {
         if (!failed.errorState().isTransient() || Thread.currentThread().isInterrupted()) {
           throw failed;
         }
-        err.println("holdfast: destination unreachable, retrying: " + failed.getMessage());
-        err.flush();
+        notes.accept("destination unreachable, retrying: " + failed.getMessage());
         LockSupport.parkNanos(PAUSE.toNanos());
       }
     }

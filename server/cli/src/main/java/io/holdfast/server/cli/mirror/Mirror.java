@@ -10,14 +10,14 @@ import io.holdfast.driver.WatchEvent;
 import io.holdfast.driver.WatchRequest;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.rollout.Assignment;
-import io.holdfast.server.cli.Output;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.access.Output;
 import io.holdfast.server.input.Webhook;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -44,7 +44,7 @@ final class Mirror {
   private final KeyRange range;
   private final PrefixMapping renaming;
   private final Layers layers;
-  private final PrintWriter err;
+  private final Consumer<String> notes;
 
   private long lastSplitRevision;
   private long written;
@@ -56,14 +56,14 @@ final class Mirror {
       KeyRange range,
       PrefixMapping renaming,
       Layers layers,
-      PrintWriter err) {
+      Consumer<String> notes) {
     this.source = source;
     this.target = target;
-    this.destination = new Destination(target.store(), renaming, err);
+    this.destination = new Destination(target.store(), renaming, notes);
     this.range = range;
     this.renaming = renaming;
     this.layers = layers;
-    this.err = err;
+    this.notes = notes;
   }
 
   /**
@@ -76,7 +76,7 @@ final class Mirror {
     // cut off.
     WatchRequest all = WatchRequest.of(range);
     WatchRequest request = revision > 0 ? all.fromRevision(revision) : all.listingFirst();
-    ChangeQueue changes = new ChangeQueue(err);
+    ChangeQueue changes = new ChangeQueue(notes);
     Watch watch = source.store().watch(request, changes);
     try (watch) {
       while (!Thread.currentThread().isInterrupted()) {
@@ -122,12 +122,11 @@ final class Mirror {
     }
     if (!listing && !several && revision != lastSplitRevision) {
       lastSplitRevision = revision;
-      err.println(
-          "holdfast: warning: revision "
+      notes.accept(
+          "warning: revision "
               + revision
               + " is written in several parts, so readers may see a partial update. One revision"
               + " takes 10,000 keys and 8 MiB on Holdfast, and 128 keys and 1 MiB on etcd");
-      err.flush();
     }
     int middle = several ? revisionStartNearMiddle(units) : units.size() / 2;
     write(units.subList(0, middle), listing);

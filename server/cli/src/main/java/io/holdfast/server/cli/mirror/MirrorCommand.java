@@ -6,6 +6,7 @@ import io.holdfast.server.cli.access.Access;
 import io.holdfast.server.cli.access.Action;
 import io.holdfast.server.cli.access.ConnectionOptions;
 import io.holdfast.server.cli.access.OverrideOption;
+import io.holdfast.server.cli.text.Notes;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -124,8 +125,8 @@ public final class MirrorCommand implements Callable<Integer> {
     Access source = connection.access();
     Access target = target(source);
     String renamed = withoutPrefix ? "" : targetPrefix == null ? prefix : targetPrefix;
-    Action reading = action("read", "read", prefix);
-    Action writing = action("write", "readwrite", renamed);
+    Action reading = Action.onPrefix("read", "read", prefix);
+    Action writing = Action.onPrefix("write", "readwrite", renamed);
     return source.use(
         reading,
         from ->
@@ -139,15 +140,8 @@ public final class MirrorCommand implements Callable<Integer> {
                             KeyRange.prefix(prefix),
                             new PrefixMapping(prefix, renamed),
                             Layers.of(Optional.ofNullable(root)),
-                            spec.commandLine().getErr())
+                            note -> Notes.print(spec, note))
                         .run(revision)));
-  }
-
-  private static Action action(String verb, String right, String prefix) {
-    return new Action(
-        verb,
-        prefix.isEmpty() ? "every key" : "keys with prefix " + prefix,
-        "--prefix " + right + " " + (prefix.isEmpty() ? "''" : prefix));
   }
 
   private Access target(Access source) {

@@ -4,7 +4,6 @@ import io.holdfast.driver.admin.Preview.Finding;
 import io.holdfast.driver.admin.Preview.Kind;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.ShortList;
-import io.holdfast.server.cli.TerminalText;
 import io.holdfast.server.cli.access.CommandFailure;
 import io.holdfast.server.cli.access.ExitCodes;
 import java.util.Comparator;
@@ -47,6 +46,11 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
     return finding.kind() == Kind.CONFLICT && finding.key().isEmpty();
   }
 
+  /** Returns whether a refusal means that this user may not make the write. */
+  public static boolean isDenial(Finding refusal) {
+    return List.of(Kind.PERMISSION, Kind.APPROVAL, Kind.RESERVED_KEY).contains(refusal.kind());
+  }
+
   /** Returns whether a finding says that the changes are too large for one revision. */
   public static boolean needsSteps(Finding finding) {
     return finding.kind() == Kind.SIZE && finding.key().isEmpty();
@@ -67,7 +71,7 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
 
   /**
    * Prints the warnings, up to a maximum number, and then all refusals. If many warnings differ
-   * only in the property's name, they are combined into one line.
+   * only in the property's name, or many refusals in their key, they are combined into one line.
    */
   public static void print(List<Finding> findings, Consumer<String> notes) {
     List<String> warnings =
@@ -85,7 +89,19 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
     if (warnings.size() > WARNINGS_MAX) {
       notes.accept("and " + (warnings.size() - WARNINGS_MAX) + " more warnings");
     }
-    findings.stream().filter(Finding::refusal).map(Findings::line).distinct().forEach(notes);
+    findings.stream()
+        .filter(Finding::refusal)
+        .collect(Collectors.groupingBy(Finding::message, LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .forEach(same -> refusalLines(same).forEach(notes));
+  }
+
+  /** Returns one line if the same message refuses many keys. */
+  private static List<String> refusalLines(List<Finding> same) {
+    List<String> lines = same.stream().map(Findings::line).distinct().toList();
+    return lines.size() <= NAMES_MAX
+        ? lines
+        : List.of(lines.get(0) + " (and the same for " + (lines.size() - 1) + " more keys)");
   }
 
   /**
@@ -130,13 +146,9 @@ public record Findings(Optional<String> root, Map<Kind, String> remedies) {
     boolean denied =
         !dryRun
             && refusals.stream().noneMatch(one -> one.kind() == Kind.SCHEMA)
-            && refusals.stream()
-                .map(Finding::kind)
-                .anyMatch(List.of(Kind.PERMISSION, Kind.APPROVAL, Kind.RESERVED_KEY)::contains);
+            && refusals.stream().anyMatch(Findings::isDenial);
     return new CommandFailure(
-        denied ? ExitCodes.REFUSED : ExitCodes.FAILED,
-        count(refusals),
-        TerminalText.line(remedy(refusals)));
+        denied ? ExitCodes.REFUSED : ExitCodes.FAILED, count(refusals), remedy(refusals));
   }
 
   /** Summarizes refusals, as in {@code 2 schema violations, 1 missing permission}. */

@@ -2,7 +2,7 @@ package io.holdfast.server.cli.plan;
 
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.cli.TerminalText;
+import io.holdfast.server.cli.text.TerminalText;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -191,7 +191,7 @@ public final class PlanText {
     }
     line.append("  (");
     if (both && !before.get().key().equals(last.key())) {
-      line.append(before.get().key()).append(" -> ");
+      line.append(isOwn(before.get()) ? "the application" : before.get().key()).append(" -> ");
     }
     line.append(last.key()).append(change.restartRequired() ? ")  restart required" : ")");
     if (change.problem().isPresent()) {
@@ -219,8 +219,13 @@ public final class PlanText {
    * a terminal.
    */
   public static String value(Plan.Value value) {
-    String raw = value.value().isPresent() ? quoted(value.value().get()) : MASK;
+    String raw = value.value().map(PlanText::quoted).orElse(isOwn(value) ? "(unknown)" : MASK);
     return value.expanded().isEmpty() ? raw : raw + " [" + quoted(value.expanded().get()) + "]";
+  }
+
+  /** Returns whether a value comes from the application's own files or code, and not from a key. */
+  public static boolean isOwn(Plan.Value value) {
+    return value.key().isEmpty();
   }
 
   /** Quotes a text that would otherwise be invisible or ambiguous. */

@@ -5,10 +5,12 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
+import io.holdfast.driver.rollout.Rollout;
 import io.holdfast.formats.layers.ApplicationKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Helpers for requesting plans, which show how writes affect the properties of applications.
@@ -53,6 +55,23 @@ public final class Plans {
             .withApplications(List.of(application))
             .withProfiles(profiles.isEmpty() ? List.of() : List.of(profiles));
     return ifAvailable(() -> Administration.of(store).schemas().plan(List.of(), only));
+  }
+
+  /** Returns the changes in all profiles of these applications. */
+  public static Stream<Plan.Change> changes(List<Plan.Application> applications) {
+    return applications.stream()
+        .flatMap(application -> application.profiles().stream())
+        .flatMap(profile -> profile.changes().stream());
+  }
+
+  /** Returns the values of a property before and after a change. */
+  public static Stream<Plan.Value> values(Plan.Change change) {
+    return Stream.concat(change.before().stream(), change.after().stream());
+  }
+
+  /** Returns {@code NAME@ID}, which selects exactly this rollout. */
+  public static String withId(Rollout rollout) {
+    return rollout.name() + "@" + rollout.draft().id();
   }
 
   /** Runs a call; empty if the store does not support it, or the user is a guest. */

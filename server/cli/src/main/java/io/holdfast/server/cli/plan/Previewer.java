@@ -2,54 +2,42 @@ package io.holdfast.server.cli.plan;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
-import io.holdfast.driver.DeleteRequest;
 import io.holdfast.driver.ErrorReason;
 import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
-import io.holdfast.driver.KeyRange;
-import io.holdfast.driver.Operation;
-import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
 import io.holdfast.driver.admin.Preview;
-import io.holdfast.driver.admin.SchemaFinding;
-import io.holdfast.driver.admin.Schemas;
 import io.holdfast.driver.rollout.KeyChange;
-import io.holdfast.driver.rollout.KeyDiff;
 import io.holdfast.driver.rollout.Value;
-import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.layers.Layers;
-import io.holdfast.server.reserved.CompanionKey;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Asks the store what changes would do, without writing them. If the member has no preview API or
- * the user is unauthenticated, the preview is assembled from the older plan and schema check calls.
- * An etcd server has neither.
+ * Asks the store what changes would do, without writing them. For etcd, and for a revision that is
+ * too large for the store to check, the preview only lists the writes.
  */
 public final class Previewer {
   private static final int DEFAULT_REQUEST_BYTES = 1536 << 10;
 
   private final Connection store;
-  private final Schemas schemas;
   private final List<List<KeyChange>> revisions;
   private final Preview.Options options;
-  private final List<String> notes = new ArrayList<>();
 
   private Previewer(Connection store, List<List<KeyChange>> revisions, Preview.Options options) {
     this.store = store;
-    this.schemas = Administration.of(store).schemas();
     this.revisions = revisions;
     this.options = options;
+  }
+
+  /** Returns the default options for the layers under {@code root}, if the user has named it. */
+  public static Preview.Options optionsUnder(Optional<String> root) {
+    return Preview.Options.DEFAULT.withPlan(
+        root.map(Plan.Options.DEFAULT::withPrefix).orElse(Plan.Options.DEFAULT));
   }
 
   /** Previews writes in the given order. Each inner list is written in one revision. */
@@ -57,36 +45,18 @@ public final class Previewer {
       Connection store, List<List<KeyChange>> revisions, Preview.Options options) {
     Previewer previewer = new Previewer(store, revisions, options);
     try {
-      return Plans.ifAvailable(
-              () -> Administration.of(store).previews().preview(revisions, options))
-          .orElseGet(previewer::fallback);
+      return Administration.of(store).previews().preview(revisions, options);
     } catch (HoldfastException failed) {
-      if (!isTooLarge(failed)) {
-        throw failed;
+      if (isTooLarge(failed)) {
+        return revisions.size() > 1 ? previewer.inHalves() : previewer.unchecked(true);
       }
-      return revisions.size() > 1 ? previewer.inHalves() : previewer.fallback();
+      // A guest gets no preview, which matters only if there is something to write.
+      if (failed.errorState() == ErrorState.NOT_SUPPORTED
+          || (failed.errorState() == ErrorState.INVALID_AUTHORISATION && revisions.isEmpty())) {
+        return previewer.unchecked(false);
+      }
+      throw failed;
     }
-  }
-
-  /**
-   * Returns the preview of publishing a stored draft.
-   *
-   * @param keys the draft's changes, which are used only if the member has no preview API
-   */
-  public static Preview ofDraft(
-      Connection store, String name, List<KeyDiff> keys, Plan.Options options) {
-    Administration administration = Administration.of(store);
-    List<KeyChange> changes =
-        keys.stream()
-            .map(one -> new KeyChange(one.key(), one.after(), OptionalLong.empty()))
-            .toList();
-    return Plans.ifAvailable(() -> administration.previews().ofDraft(name, options))
-        .orElseGet(
-            () ->
-                new Previewer(store, List.of(changes), Preview.Options.DEFAULT.withPlan(options))
-                    .of(
-                        Plans.ifAvailable(() -> administration.rollouts().plan(name, options)),
-                        List.of()));
   }
 
   /**
@@ -97,7 +67,8 @@ public final class Previewer {
     return preview.plan().revision() > 0 || !preview.plan().notes().isEmpty();
   }
 
-  private static boolean isTooLarge(HoldfastException failed) {
+  /** Returns whether a call has failed because its changes are too large for the store to check. */
+  public static boolean isTooLarge(HoldfastException failed) {
     return failed.errorState() == ErrorState.MESSAGE_TOO_LARGE
         || failed.reason() == ErrorReason.TOO_LARGE_TO_CHECK;
   }
@@ -123,6 +94,7 @@ public final class Previewer {
                         one.key(),
                         one.property(),
                         one.message()));
+    List<String> notes = new ArrayList<>();
     notes.add("the changes are previewed in parts, each without the effect of the others");
     notes.addAll(first.plan().notes());
     notes.addAll(second.plan().notes());
@@ -137,12 +109,11 @@ public final class Previewer {
         second.usage());
   }
 
-  private Preview fallback() {
-    List<List<KeyChange>> all =
-        Stream.concat(options.assumed().stream(), revisions.stream()).toList();
-    Optional<Plan> plan = plan(all);
-    List<Preview.Finding> findings = revisions.isEmpty() ? List.of() : findings(all);
-    return of(plan, Stream.concat(findings.stream(), largeValues().stream()).toList());
+  private Preview unchecked(boolean tooLarge) {
+    List<String> notes =
+        tooLarge ? List.of("the changes are too large for this member to preview them") : List.of();
+    return new Preview(
+        0, writes(tooLarge), new Plan(0, List.of(), notes), largeValues(), Bytes.EMPTY);
   }
 
   /**
@@ -167,107 +138,20 @@ public final class Previewer {
     return warnings;
   }
 
-  private Preview of(Optional<Plan> plan, List<Preview.Finding> findings) {
-    return new Preview(
-        plan.map(Plan::revision).orElse(0L),
-        writes(plan),
-        new Plan(
-            plan.map(Plan::revision).orElse(0L),
-            plan.map(Plan::applications).orElse(List.of()),
-            Stream.concat(plan.stream().flatMap(one -> one.notes().stream()), notes.stream())
-                .toList()),
-        findings,
-        Bytes.EMPTY);
-  }
-
-  private Optional<Plan> plan(List<List<KeyChange>> all) {
-    try {
-      return Plans.ifAvailable(() -> schemas.planSteps(all, options.plan()));
-    } catch (HoldfastException failed) {
-      if (!isTooLarge(failed)) {
-        throw failed;
-      }
-      return Optional.of(
-          new Plan(0, List.of(), List.of("the changes are too large for this member's plan")));
-    }
-  }
-
-  /** Checks each revision's writes against the schemas, together with all writes before it. */
-  private List<Preview.Finding> findings(List<List<KeyChange>> all) {
-    List<Preview.Finding> findings = new ArrayList<>();
-    Set<SchemaFinding> seen = new HashSet<>();
-    int assumed = options.assumed().size();
-    for (int end = Math.max(1, assumed); end <= all.size(); end++) {
-      Optional<Schemas.Verdict> verdict = check(all.subList(0, end));
-      if (verdict.isEmpty()) {
-        break;
-      }
-      for (SchemaFinding one : verdict.get().findings()) {
-        if (seen.add(one) && end > assumed) {
-          boolean refusal = one.violation() && !options.schemaOverride();
-          findings.add(
-              new Preview.Finding(
-                  Preview.Kind.SCHEMA,
-                  refusal,
-                  end - assumed - 1,
-                  one.key(),
-                  one.property(),
-                  one.message()));
-        }
-      }
-    }
-    return findings;
-  }
-
-  private Optional<Schemas.Verdict> check(List<List<KeyChange>> written) {
-    Map<Bytes, KeyChange> last = new LinkedHashMap<>();
-    written.forEach(revision -> revision.forEach(change -> last.put(change.key(), change)));
-    try {
-      return Optional.of(
-          schemas.check(last.values().stream().flatMap(Previewer::operations).toList()));
-    } catch (HoldfastException failed) {
-      if (isTooLarge(failed)) {
-        notes.add("the changes are too large for this member to check them against schemas");
-      } else if (failed.errorState() != ErrorState.NOT_SUPPORTED) {
-        throw failed;
-      }
-      return Optional.empty();
-    }
-  }
-
-  private static Stream<Operation> operations(KeyChange change) {
-    if (change.value().isEmpty()) {
-      return Stream.of(DeleteRequest.of(KeyRange.single(change.key())));
-    }
-    Bytes typeKey = change.key().concat(Bytes.of(CompanionKey.suffix()));
-    return Stream.concat(
-        Stream.of(PutRequest.of(change.key(), change.value().get().bytes())),
-        change.value().get().contentType().stream().map(type -> PutRequest.of(typeKey, type)));
-  }
-
   /**
-   * Builds the preview's list of writes for a store without the preview API. Such a store says
-   * whether a value is secret only for properties whose effective value changes. It says nothing
-   * about a key that another key overrides, or about a whole document, so those are masked to be
-   * safe.
+   * Lists the writes without asking the store which of them are secrets.
+   *
+   * @param maskLayers whether to mask every key of a layer, because a schema that was not consulted
+   *     may declare it a secret
    */
-  private List<Preview.Write> writes(Optional<Plan> plan) {
-    Set<String> secret = plan.map(one -> SecretKeys.in(one, true)).orElse(Set.of());
-    Set<String> plain = plan.map(one -> SecretKeys.in(one, false)).orElse(Set.of());
+  private List<Preview.Write> writes(boolean maskLayers) {
     Predicate<Bytes> encrypted = SecretKeys.encrypted(store);
     Layers layers = Layers.of(options.plan().prefix());
     List<Preview.Write> writes = new ArrayList<>();
     for (int revision = 0; revision < revisions.size(); revision++) {
       for (KeyChange change : revisions.get(revision)) {
-        String key = change.key().asUtf8();
-        Optional<String> type = change.value().flatMap(one -> one.contentType().map(Bytes::asUtf8));
-        boolean unknown =
-            plan.isPresent()
-                && layers.prefixOf(key).isPresent()
-                && (!plain.contains(key) || StoredDocument.of(key, type).isPresent());
         boolean masked =
-            unknown
-                || secret.contains(key)
+            (maskLayers && layers.prefixOf(change.key().asUtf8()).isPresent())
                 || encrypted.test(change.key())
                 || SecretKeys.looksSecret(
                     layers, change.key(), change.value().stream().map(Value::bytes));

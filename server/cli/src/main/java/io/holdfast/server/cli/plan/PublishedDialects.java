@@ -5,23 +5,18 @@ import com.google.common.collect.Maps;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.admin.Administration;
-import io.holdfast.driver.admin.Schema;
 import io.holdfast.driver.admin.Schemas;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.KnownDialect;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.formats.schema.ApplicationSchema;
-import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * Asks the store for the dialect of each application (whether it reads its keys as Spring Boot or
@@ -49,7 +44,7 @@ public final class PublishedDialects {
   public void load(List<String> targets) {
     Optional<Map<String, KnownDialect>> answer = ask(targets);
     recordable = answer.isPresent();
-    found.putAll(answer.orElseGet(() -> ofSchemas(targets)));
+    found.putAll(answer.orElseGet(() -> Maps.toMap(targets, target -> KnownDialect.NONE)));
   }
 
   public KnownDialect of(String target) {
@@ -110,7 +105,7 @@ public final class PublishedDialects {
     }
   }
 
-  /** Requests the dialects of applications; empty for etcd and members of earlier releases. */
+  /** Requests the dialects of applications; empty for etcd and for a guest. */
   private Optional<Map<String, KnownDialect>> ask(List<String> targets) {
     return Plans.ifAvailable(
         () -> {
@@ -123,32 +118,5 @@ public final class PublishedDialects {
           }
           return all;
         });
-  }
-
-  /**
-   * Reads the dialects from the schema documents, the only place where members of earlier releases
-   * show them.
-   */
-  private Map<String, KnownDialect> ofSchemas(List<String> targets) {
-    Set<String> withSchema =
-        Plans.ifAvailable(schemas::list).stream()
-            .flatMap(List::stream)
-            .map(Schema::target)
-            .collect(Collectors.toSet());
-    return Maps.toMap(
-        targets,
-        target ->
-            withSchema.contains(target)
-                ? new KnownDialect(ofSchema(target), Optional.empty())
-                : KnownDialect.NONE);
-  }
-
-  private Optional<Dialect> ofSchema(String target) {
-    return schemas.get(target).stream()
-        .filter(schema -> !schema.id().isEmpty())
-        .flatMap(schema -> schema.document().stream())
-        .findFirst()
-        .flatMap(document -> SchemaJson.read(document.asUtf8()))
-        .map(ApplicationSchema::dialect);
   }
 }

@@ -2,7 +2,6 @@ package io.holdfast.server.cli.plan;
 
 import io.holdfast.driver.admin.Plan;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The hints on how to reveal masked values. */
 public final class RevealHint {
@@ -13,10 +12,9 @@ public final class RevealHint {
   private RevealHint() {}
 
   public static boolean isNeeded(List<Plan.Application> applications) {
-    return applications.stream()
-        .flatMap(one -> one.profiles().stream())
-        .flatMap(one -> one.changes().stream())
-        .flatMap(one -> Stream.concat(one.before().stream(), one.after().stream()))
-        .anyMatch(one -> one.value().isEmpty());
+    return Plans.changes(applications)
+        .filter(Plan.Change::secret)
+        .flatMap(Plans::values)
+        .anyMatch(one -> one.value().isEmpty() && !PlanText.isOwn(one));
   }
 }

@@ -46,22 +46,6 @@ public final class SecretKeys {
   }
 
   /**
-   * Returns the store keys of the properties that a plan changes. Returns only keys with secret
-   * values if {@code secret} is true, and only keys with non-secret values otherwise.
-   */
-  static Set<String> in(Plan plan, boolean secret) {
-    return valuesIn(plan, secret).map(Plan.Value::key).collect(Collectors.toSet());
-  }
-
-  private static Stream<Plan.Value> valuesIn(Plan plan, boolean secret) {
-    return plan.applications().stream()
-        .flatMap(application -> application.profiles().stream())
-        .flatMap(profile -> profile.changes().stream())
-        .filter(change -> change.secret() == secret)
-        .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()));
-  }
-
-  /**
    * Returns the current values of those of the given keys that any application under {@code root}
    * treats as a secret. It finds them by previewing the deletion of the keys.
    */
@@ -74,7 +58,9 @@ public final class SecretKeys {
         Preview.Options.DEFAULT
             .withAssumed(List.of(deletes))
             .withPlan(Plan.Options.DEFAULT.withPrefix(root).withReveal(true));
-    return valuesIn(Previewer.of(store, List.of(), options).plan(), true);
+    return Plans.changes(Previewer.of(store, List.of(), options).plan().applications())
+        .filter(Plan.Change::secret)
+        .flatMap(Plans::values);
   }
 
   /**
@@ -88,9 +74,8 @@ public final class SecretKeys {
       List<List<KeyChange>> revisions,
       Optional<String> root,
       Consumer<String> notes) {
-    Plan.Options plan = root.map(Plan.Options.DEFAULT::withPrefix).orElse(Plan.Options.DEFAULT);
     try {
-      return in(Previewer.of(store, revisions, Preview.Options.DEFAULT.withPlan(plan)));
+      return in(Previewer.of(store, revisions, Previewer.optionsUnder(root)));
     } catch (HoldfastException failed) {
       notes.accept("cannot tell which values are secrets: " + failed.getMessage());
       return revisions.stream()
@@ -106,10 +91,7 @@ public final class SecretKeys {
     return key -> ranges.stream().anyMatch(range -> range.contains(key));
   }
 
-  /**
-   * Returns the encrypted ranges; empty if the store does not show them, as for a guest or on a
-   * member of an earlier release.
-   */
+  /** Returns the encrypted ranges; empty if the store does not show them, as for a guest. */
   public static Optional<List<KeyRange>> encryptedRanges(Connection store) {
     try {
       return Optional.of(Administration.of(store).encryption().readableRanges());
@@ -169,7 +151,6 @@ public final class SecretKeys {
   }
 
   private static boolean isExpanded(Plan.Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream())
-        .anyMatch(value -> value.expanded().isPresent());
+    return Plans.values(change).anyMatch(value -> value.expanded().isPresent());
   }
 }

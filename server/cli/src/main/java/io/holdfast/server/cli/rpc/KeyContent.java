@@ -1,4 +1,4 @@
-package io.holdfast.server.cli.content;
+package io.holdfast.server.cli.rpc;
 
 import io.holdfast.driver.Bytes;
 import io.holdfast.formats.keys.StoredValue;
@@ -33,11 +33,11 @@ public record KeyContent(Bytes value, Optional<Bytes> contentType, long modRevis
     return new KeyContent(value, type, modRevision, leaseId);
   }
 
-  KeyContent withoutLease() {
+  public KeyContent withoutLease() {
     return new KeyContent(value, contentType, modRevision, 0);
   }
 
-  boolean leased() {
+  public boolean leased() {
     return leaseId != 0;
   }
 
@@ -49,7 +49,7 @@ public record KeyContent(Bytes value, Optional<Bytes> contentType, long modRevis
     return leased() && !DefaultTtlLeases.contains(leaseId);
   }
 
-  boolean sameAs(KeyContent other) {
+  public boolean sameAs(KeyContent other) {
     return value.equals(other.value) && contentType.equals(other.contentType);
   }
 }

@@ -1,16 +1,21 @@
-package io.holdfast.server.cli.application;
+package io.holdfast.server.cli.rpc;
 
-import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
 import io.holdfast.api.holdfastpb.PromotedKey;
 import io.holdfast.api.holdfastpb.PromotionRequest;
 import io.holdfast.api.holdfastpb.PromotionResponse;
 import io.holdfast.driver.Bytes;
 import io.holdfast.driver.Connection;
+import io.holdfast.driver.HoldfastException;
+import io.holdfast.driver.internal.ProtocolCalls;
+import io.holdfast.server.cli.plan.Plans;
+import io.holdfast.server.cli.plan.Previewer;
+import io.holdfast.server.reserved.RecordKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A promotion, which copies one layer's values to another (such as staging to prod) through a
@@ -21,8 +26,7 @@ public final class Promotion {
   private final PromotionRequest request;
   private final PromotionResponse preview;
 
-  /** Requests the preview from the server. */
-  public Promotion(
+  private Promotion(
       Connection store, String source, String target, Optional<String> root, boolean replace) {
     PromotionRequest.Builder wanted =
         PromotionRequest.newBuilder().setSource(source).setTarget(target).setReplace(replace);
@@ -30,8 +34,38 @@ public final class Promotion {
     this.store = store;
     this.request = wanted.build();
     this.preview =
-        ApplicationCalls.read(
-            store, ApplicationsGrpc.getPromoteMethod(), wanted.setPreview(true).build());
+        store
+            .unwrap(ProtocolCalls.class)
+            .read(
+                "applications.Promote",
+                ApplicationsGrpc.getPromoteMethod(),
+                wanted.setPreview(true).build());
+  }
+
+  /** Requests the preview from the server. */
+  public static Promotion of(
+      Connection store, String source, String target, Optional<String> root, boolean replace) {
+    return ApplicationCalls.explained(() -> new Promotion(store, source, target, root, replace));
+  }
+
+  /**
+   * Requests the preview, unless the store cannot promote these folders. That is the case with
+   * etcd, and for very large folders, the whole store and the store's own keys.
+   */
+  public static Optional<Promotion> ifPossible(
+      Connection store, String source, String target, Optional<String> root, boolean replace) {
+    if (Stream.of(source, target)
+        .anyMatch(one -> one.isEmpty() || one.startsWith(RecordKeys.FOLDER))) {
+      return Optional.empty();
+    }
+    try {
+      return Plans.ifAvailable(() -> new Promotion(store, source, target, root, replace));
+    } catch (HoldfastException failed) {
+      if (!Previewer.isTooLarge(failed)) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
   }
 
   /** Returns the store revision at which the preview read the source and target keys. */
@@ -47,7 +81,8 @@ public final class Promotion {
     SortedMap<Bytes, Optional<Bytes>> changes = new TreeMap<>();
     for (PromotedKey one : preview.getChangesList()) {
       changes.put(
-          bytes(one.getKey()), Optional.of(bytes(one.getSource())).filter(key -> !key.isEmpty()));
+          StoreQueries.bytes(one.getKey()),
+          Optional.of(StoreQueries.bytes(one.getSource())).filter(key -> !key.isEmpty()));
     }
     return changes;
   }
@@ -57,7 +92,7 @@ public final class Promotion {
   }
 
   public List<Bytes> leasedKeys() {
-    return preview.getLeasedKeysList().stream().map(Promotion::bytes).toList();
+    return preview.getLeasedKeysList().stream().map(StoreQueries::bytes).toList();
   }
 
   public List<String> warnings() {
@@ -92,9 +127,5 @@ public final class Promotion {
                 .setPreviewId(preview.getPreviewId())
                 .build());
     return new Created(created.getDraft(), created.getNeedsApproval());
-  }
-
-  private static Bytes bytes(ByteString key) {
-    return Bytes.of(key.toByteArray());
   }
 }

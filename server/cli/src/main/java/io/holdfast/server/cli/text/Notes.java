@@ -1,6 +1,5 @@
-package io.holdfast.server.cli.content;
+package io.holdfast.server.cli.text;
 
-import io.holdfast.server.cli.TerminalText;
 import java.io.PrintWriter;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -8,9 +7,25 @@ import picocli.CommandLine.Model.CommandSpec;
 public final class Notes {
   private Notes() {}
 
+  /** Prints a note. The command is null if its line was parsed without picocli. */
   public static void print(CommandSpec command, String note) {
+    if (command == null) {
+      System.err.println("holdfast: " + TerminalText.line(note));
+      return;
+    }
     PrintWriter err = command.commandLine().getErr();
     err.println("holdfast: " + TerminalText.line(note));
+    err.flush();
+  }
+
+  /** Prints complete lines as they are. The command may be null, as for {@link #print}. */
+  public static void printLines(CommandSpec command, String lines) {
+    if (command == null) {
+      System.err.print(lines);
+      return;
+    }
+    PrintWriter err = command.commandLine().getErr();
+    err.print(lines);
     err.flush();
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.cli;
+package io.holdfast.server.cli.text;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Splits a line into words as a shell does, and removes their quotes. */
 public final class ShellWords {
   /** A pattern for one part of a word: double-quoted, single-quoted or unquoted. */
-  static final String PART = "\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^\\s\"']+";
+  public static final String PART = "\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^\\s\"']+";
 
   private static final Pattern PARTS = Pattern.compile(PART);
   private static final Pattern ESCAPE = Pattern.compile("\\\\(u[0-9a-fA-F]{4}|.)");
@@ -54,7 +54,7 @@ public final class ShellWords {
    * Removes the quotes from a word or a quoted part of one, and resolves backslash escapes within
    * double quotes.
    */
-  static String unquoted(String part) {
+  public static String unquoted(String part) {
     if (part.startsWith("'")) {
       return part.substring(1, part.length() - 1);
     }

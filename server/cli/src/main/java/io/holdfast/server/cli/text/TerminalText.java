@@ -1,5 +1,6 @@
-package io.holdfast.server.cli;
+package io.holdfast.server.cli.text;
 
+import java.util.Collection;
 import java.util.stream.Collectors;
 
 /** Escapes user-supplied text for display on a terminal. */
@@ -24,5 +25,10 @@ public final class TerminalText {
                     ? String.format("\\u%04x", one)
                     : Character.toString(one))
         .collect(Collectors.joining());
+  }
+
+  /** Escapes each text as {@link #line} does, and ends it with a line break. */
+  public static String lines(Collection<String> texts) {
+    return texts.stream().map(text -> line(text) + "\n").collect(Collectors.joining());
   }
 }

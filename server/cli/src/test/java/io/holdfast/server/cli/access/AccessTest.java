@@ -70,12 +70,18 @@ class AccessTest {
     Files.writeString(file, "\uFEFFgeheim ü\r\n\r\n");
     assertEquals("geheim ü", password("--user=ann", "--password-file=" + file));
     assertEquals("geheim ü", password("HOLDFAST_USER=ann", "HOLDFAST_PASSWORD_FILE=" + file));
-    Files.write(file, "geheim\n".getBytes(StandardCharsets.UTF_16LE));
+    Files.writeString(file, "geheim\na note\n");
     assertEquals("geheim", password("--user=ann", "--password-file=" + file));
     Files.write(file, "geheim ü".getBytes(StandardCharsets.ISO_8859_1));
     String refusal = refusal("--user=ann", "--password-file=" + file);
     assertTrue(refusal.endsWith("not UTF-8 at line 1; save it as UTF-8"), refusal);
     assertFalse(refusal.contains("geheim"), refusal);
+  }
+
+  @Test
+  void aTimeoutHasTheUnitsOfEveryOtherDuration() {
+    OptionValues options = new OptionValues(Map.of("command-timeout", "1d"), Map.of());
+    assertEquals(Duration.ofDays(1), Durations.of(options, "command-timeout", "5s"));
   }
 
   @Test

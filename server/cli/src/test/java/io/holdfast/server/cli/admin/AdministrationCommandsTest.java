@@ -26,7 +26,9 @@ import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.etcdserverpb.StatusResponse;
 import io.holdfast.api.holdfastpb.Privilege;
 import io.holdfast.api.holdfastpb.RoleGetResponse;
+import io.holdfast.server.cli.AdministrationCommands;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.input.SavedForm;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -178,10 +180,30 @@ class AdministrationCommandsTest {
   }
 
   @Test
-  void warnsIfNoMemberStartsAWebhook(@TempDir Path folder) throws IOException {
+  void escapesTheMessageOfTheStore() {
+    store.refuses("RoleAdd", Status.INVALID_ARGUMENT.withDescription("invalid name: \u001b[2J"));
+    assertEquals(1, run("role add r"), err::toString);
+    assertTrue(err.toString().contains("invalid name: \\u001b[2J"), err::toString);
+  }
+
+  @Test
+  void failsIfNoMemberStartsAWebhook(@TempDir Path folder) throws IOException {
     Path url = Files.writeString(folder.resolve("url"), "https://receiver.invalid/hook");
-    assertEquals(0, run(List.of("webhook", "set", "chat", "--url-file=" + url)), err::toString);
-    assertTrue(err.toString().contains("has not started the webhook"), err::toString);
+    assertEquals(1, run(List.of("webhook", "set", "chat", "--url-file=" + url)), err::toString);
+    assertTrue(err.toString().contains("has not started it"), err::toString);
+  }
+
+  @Test
+  void aUrlFileIsReadHoweverItWasSavedOrRefusedWithTheCause(@TempDir Path folder)
+      throws IOException {
+    Path url = folder.resolve("url");
+    List<String> set = List.of("webhook", "set", "chat", "--url-file=" + url);
+    Files.write(url, SavedForm.UTF_16_OF_WINDOWS.save("https://receiver.invalid/hook\n"));
+    run(set);
+    assertTrue(err.toString().contains("has not started it"), err::toString);
+    Files.writeString(url, "https://receiver.invalid/grün", StandardCharsets.ISO_8859_1);
+    assertEquals(2, run(set));
+    assertTrue(err.toString().endsWith("not UTF-8 at line 1; save it as UTF-8"), err::toString);
   }
 
   @Test

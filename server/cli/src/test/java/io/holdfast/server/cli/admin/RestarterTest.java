@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -169,7 +170,6 @@ class RestarterTest {
             "7@localhost/1/WAITING",
             "7@a/1/WAITING 8@a/2/WAITING",
             "7@a/1/WAITING 8@a//INELIGIBLE",
-            "a//WAITING",
             "a/1/WAITING" + " b/2/INELIGIBLE".repeat(1_000))) {
       assertThrows(CommandFailure.class, () -> InstanceHosts.check(status("DRAFT 0 " + instances)));
       aborted = false;
@@ -252,7 +252,18 @@ class RestarterTest {
     return new Rollout(
         "more",
         state,
-        new Rollout.Content("1", "", "", none, Instant.EPOCH, 1, List.of(), none, false),
+        new Rollout.Content(
+            "1",
+            "",
+            "",
+            none,
+            Instant.EPOCH,
+            1,
+            List.of(),
+            none,
+            false,
+            Optional.empty(),
+            Optional.empty()),
         Optional.of(
             new Rollout.Run(
                 List.of(),
@@ -263,12 +274,27 @@ class RestarterTest {
                 none,
                 Instant.EPOCH,
                 Optional.empty(),
-                none)),
+                none,
+                false,
+                false,
+                Optional.empty())),
         all.stream().limit(1_000).toList(),
         all.size(),
         List.of(),
         new Rollout.Findings(
-            none, List.of(), nobody, nobody, nobody, new Rollout.Names(names.size(), names)));
+            none,
+            List.of(),
+            nobody,
+            nobody,
+            nobody,
+            new Rollout.Names(names.size(), names),
+            nobody,
+            false,
+            0,
+            none),
+        new Rollout.Status("", "", List.of(), List.of()),
+        List.of(),
+        Set.of());
   }
 
   private static Instance instance(String text) {
@@ -280,6 +306,7 @@ class RestarterTest {
         1,
         Health.valueOf(parts[2]),
         Optional.empty(),
-        Optional.of(parts[1]).filter(id -> !id.isEmpty()));
+        Optional.of(parts[1]).filter(id -> !id.isEmpty()),
+        "");
   }
 }

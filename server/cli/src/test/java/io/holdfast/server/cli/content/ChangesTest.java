@@ -13,6 +13,7 @@ import io.holdfast.driver.KeyRange;
 import io.holdfast.driver.PutRequest;
 import io.holdfast.driver.TxnResult;
 import io.holdfast.server.cli.access.CommandFailure;
+import io.holdfast.server.cli.rpc.KeyContent;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;

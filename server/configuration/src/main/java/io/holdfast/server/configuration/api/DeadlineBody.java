@@ -1,9 +1,8 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api;
 
 import static com.google.common.base.Strings.emptyToNull;
 
 import io.holdfast.api.holdfastpb.DeadlineInfo;
-import java.time.Instant;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
@@ -28,7 +27,7 @@ public record DeadlineBody(
     return new DeadlineBody(
         info.getDurationMillis() / 1000.0,
         info.getState(),
-        info.getDueMillis() == 0 ? null : Instant.ofEpochMilli(info.getDueMillis()).toString(),
+        Fields.time(info.getDueMillis()),
         emptyToNull(info.getDetail()),
         emptyToNull(info.getCancelRequestedBy()),
         emptyToNull(info.getRollout()),

@@ -1,4 +1,4 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api;
 
 import static com.google.common.base.Strings.emptyToNull;
 
@@ -79,10 +79,12 @@ public record Plan(
   /** A property's value before or after a change. */
   @Schema(name = "PlannedValue")
   public record Value(
-      @Schema(description = "Unexpanded. Absent for a masked secret.") String value,
+      @Schema(description = "Unexpanded. Absent for a masked secret or large flag definitions.")
+          String value,
       @Schema(description = "With references expanded; absent if that changes nothing.")
           String expanded,
-      String key,
+      @Schema(description = "Empty for a value from the application's own files or code.")
+          String key,
       String layer) {}
 
   public static Plan of(PlanResponse page) {

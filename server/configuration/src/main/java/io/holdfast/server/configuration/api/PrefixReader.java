@@ -1,4 +1,4 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.api.mvccpb.KeyValue;
@@ -6,6 +6,8 @@ import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.rest.v1.KeyName;
+import io.holdfast.server.rest.v1.PagedRange;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -49,7 +51,7 @@ public final class PrefixReader {
    * @param command "export" or "import": the {@code holdfast} command that this advice names
    * @param revision the revision to read at; 0 for the current one
    */
-  PrefixReader(Exchange exchange, String command, List<String> prefixes, long revision) {
+  public PrefixReader(Exchange exchange, String command, List<String> prefixes, long revision) {
     this(
         exchange,
         limits ->

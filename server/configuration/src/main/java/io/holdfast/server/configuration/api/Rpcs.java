@@ -1,91 +1,29 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.api;
 
-import io.grpc.BindableService;
+import io.holdfast.api.holdfastpb.ActivityGrpc;
 import io.holdfast.api.holdfastpb.AlertsGrpc;
+import io.holdfast.api.holdfastpb.ApplicationsGrpc;
+import io.holdfast.api.holdfastpb.HistoryGrpc;
 import io.holdfast.api.holdfastpb.PreviewsGrpc;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
+import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.api.holdfastpb.StartsGrpc;
-import io.holdfast.server.apply.Command;
-import io.holdfast.server.apply.WriteCost;
-import io.holdfast.server.grpc.GrpcFeature;
 import io.holdfast.server.grpc.Rpc;
 import io.holdfast.server.grpc.Rpc.Trait;
-import io.holdfast.server.grpc.WriteHeaders;
-import io.holdfast.server.member.FeatureContext;
-import io.holdfast.server.member.duty.Duty;
-import io.holdfast.server.member.replica.WriteRequest;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.ApplicationRecords;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.Notice;
-import io.holdfast.server.member.usecase.PendingRestores;
-import io.holdfast.server.member.usecase.RolloutActivity;
-import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.ops.MetricSource;
-import io.holdfast.server.rollout.api.AlertsGrpcService;
-import io.holdfast.server.rollout.api.PreviewsGrpcService;
-import io.holdfast.server.rollout.api.RolloutsGrpcService;
-import io.holdfast.server.rollout.api.StartsGrpcService;
-import io.holdfast.server.rollout.usecase.ApprovalCheck;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.WritePhase;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Stream;
 
-/** Installs drafts, staged rollouts, approval rules, and the previews of writes and drafts. */
-public final class RolloutFeature implements GrpcFeature {
-  private static final KeyRange REPORTS = KeyRange.prefix(RolloutKeys.INSTANCES);
-  private static final int URGENT_REPORT_BYTES_MAX = 32 << 10;
+/** Lists each RPC of the module with its JSON route, and with who may call it. */
+public final class Rpcs {
+  private Rpcs() {}
 
-  @Override
-  public void install(FeatureContext context) {
-    ApprovalCheck approvals = new ApprovalCheck(context.replica());
-    context.member().applier().addListener(approvals);
-    RolloutUseCases rollouts = new RolloutUseCases(context, approvals);
-    context.addCheck(WritePhase.APPROVAL, approvals);
-    context.addCheck(WritePhase.APPROVAL, (write, next) -> next.proceed(urgentIfReport(write)));
-    context.addCheck(WritePhase.VALIDATION, rollouts.newDeadlineGuard());
-    context.addCheck(WritePhase.APPROVED_EFFECTS, rollouts.guard());
-    context.useCases().hiddenValues().hide(KeyRange.prefix(RolloutKeys.DATA));
-    // Also hide the rollout records, because they reveal the size of the changed values and the
-    // reason for a rollback.
-    context.useCases().hiddenValues().hide(KeyRange.prefix(RolloutKeys.RECORDS));
-    context.useCases().hiddenValues().hide(KeyRange.prefix(LayerAlerts.PREFIX));
-    context.add(BindableService.class, new AlertsGrpcService(rollouts.alerts()));
-    context.add(
-        BindableService.class, WriteHeaders.around(new PreviewsGrpcService(rollouts.previews())));
-    context.add(BindableService.class, new StartsGrpcService(rollouts.starts()));
-    context.add(MetricSource.class, rollouts.starts()::addTo);
-    context.add(RolloutUseCases.class, rollouts);
-    context.add(DraftService.class, rollouts.shared());
-    context.add(PendingRestores.class, rollouts.pendingRestores());
-    context.add(ApplicationDeletion.Part.class, rollouts.deletion());
-    context.add(RolloutActivity.class, rollouts.activity());
-    context.add(ApplicationRecords.class, rollouts.records());
-    context.add(Notice.Source.class, rollouts.notices());
-    context.add(Duty.class, Duty.atEveryTick("rollouts", rollouts::tick));
-    context.add(MetricSource.class, families -> rollouts.metrics().addTo(families));
-    context.add(MetricSource.class, rollouts.waiting()::addTo);
-    context.add(MetricSource.class, rollouts.deadlines()::addTo);
-    context.add(BindableService.class, WriteHeaders.around(new RolloutsGrpcService(rollouts)));
+  public static List<Rpc> all() {
+    return Stream.of(ofRollouts(), ofSchemas(), ofHistory(), ofApplications())
+        .flatMap(List::stream)
+        .toList();
   }
 
-  /**
-   * Marks the write of an instance's status report as urgent unless it is large. It then does not
-   * queue behind other writes, which would delay the rollback of a failing rollout.
-   */
-  private static WriteRequest urgentIfReport(WriteRequest write) {
-    boolean report =
-        write.command() instanceof Command.Put put
-            && REPORTS.contains(put.key())
-            && WriteCost.requestBytes(put) <= URGENT_REPORT_BYTES_MAX
-            && !WriteCost.dependsOnStore(put);
-    return report ? write.by(write.requester().with(Set.of(Exemption.URGENT))) : write;
-  }
-
-  @Override
-  public List<Rpc> rpcs() {
+  private static List<Rpc> ofRollouts() {
     return List.of(
         Rpc.forUsers("rollout/upload", RolloutsGrpc.getUploadMethod(), Trait.AUDITED_ON_ARRIVAL),
         Rpc.forUsers("rollout/apply", RolloutsGrpc.getApplyMethod()),
@@ -109,8 +47,10 @@ public final class RolloutFeature implements GrpcFeature {
         Rpc.forUsers("rollout/diff", RolloutsGrpc.getDiffMethod(), Trait.READ_ONLY),
         Rpc.forUsers("rollout/plan", RolloutsGrpc.getPlanMethod(), Trait.READ_ONLY),
         Rpc.forUsers("rollout/overlay", RolloutsGrpc.getOverlayMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("rollout/lasting", RolloutsGrpc.getLastingValuesMethod(), Trait.READ_ONLY),
         Rpc.forUsers("preview", PreviewsGrpc.getPreviewMethod(), Trait.READ_ONLY),
         Rpc.forUsers("preview/parts", PreviewsGrpc.getPreviewInPartsMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("preview/keys", PreviewsGrpc.getMaskedKeysMethod(), Trait.READ_ONLY),
         Rpc.forUsers("start/report", StartsGrpc.getReportMethod()),
         Rpc.forUsers("alert/report", AlertsGrpc.getReportMethod()),
         Rpc.forUsers("alert/clear", AlertsGrpc.getClearMethod()),
@@ -119,5 +59,41 @@ public final class RolloutFeature implements GrpcFeature {
         Rpc.forRoot("rollout/rule/delete", RolloutsGrpc.getDeleteApprovalRuleMethod()),
         Rpc.forUsers(
             "rollout/rule/list", RolloutsGrpc.getListApprovalRulesMethod(), Trait.READ_ONLY));
+  }
+
+  private static List<Rpc> ofSchemas() {
+    return List.of(
+        Rpc.forUsers("schema/set", SchemasGrpc.getSetMethod()),
+        Rpc.forUsers("schema/set-next", SchemasGrpc.getSetNextMethod()),
+        Rpc.forUsers("schema/check-version", SchemasGrpc.getCheckVersionMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("schema/delete", SchemasGrpc.getDeleteMethod()),
+        Rpc.forUsers("schema/list", SchemasGrpc.getListMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("schema/check", SchemasGrpc.getCheckMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("schema/instances", SchemasGrpc.getInstancesMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("schema/layers", SchemasGrpc.getLayersMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("schema/plan", SchemasGrpc.getPlanMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("schema/properties", SchemasGrpc.getPropertiesMethod(), Trait.READ_ONLY));
+  }
+
+  private static List<Rpc> ofHistory() {
+    return List.of(
+        Rpc.forUsers("activity/list", ActivityGrpc.getListMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("history/list", HistoryGrpc.getListMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("history/rollback", HistoryGrpc.getPlanRollbackMethod(), Trait.READ_ONLY),
+        Rpc.forRoot("history/purge", HistoryGrpc.getPurgeMethod()),
+        Rpc.forRoot("history/record", HistoryGrpc.getRecordMethod()));
+  }
+
+  private static List<Rpc> ofApplications() {
+    return List.of(
+        Rpc.forUsers("application/create", ApplicationsGrpc.getCreateMethod()),
+        Rpc.forUsers("application/describe", ApplicationsGrpc.getDescribeMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("application/list", ApplicationsGrpc.getListMethod(), Trait.READ_ONLY),
+        Rpc.forUsers(
+            "application/coordination", ApplicationsGrpc.getCoordinationMethod(), Trait.READ_ONLY),
+        Rpc.forUsers("application/promote", ApplicationsGrpc.getPromoteMethod()),
+        Rpc.forUsers("application/use", ApplicationsGrpc.getUseMethod()),
+        Rpc.forUsers("application/share", ApplicationsGrpc.getShareMethod()),
+        Rpc.forRoot("application/delete", ApplicationsGrpc.getDeleteMethod()));
   }
 }

@@ -1,14 +1,18 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.rollout.SharedLayerList;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.configuration.model.ListChange;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.service.Preview.Finding;
-import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Refusals;
+import io.holdfast.server.service.WriteFinding;
+import io.holdfast.server.service.WriteFinding.Kind;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +59,7 @@ public record Change(
               + bytes
               + " bytes exceed the limit of one revision, 10,000 keys and 8 MiB";
       refusals.add(
-          Finding.refusal(Kind.SIZE, "", cause),
+          WriteFinding.refusal(Kind.SIZE, "", cause),
           invalid("more than 10,000 keys or 8 MiB; split the changes"));
     }
     return List.copyOf(valid.values());
@@ -76,7 +80,8 @@ public record Change(
         Optional.of(value.contentType().toString().strip()).filter(type -> !type.isEmpty()));
   }
 
-  static StoreException invalid(String detail) {
+  /** Returns the error for an invalid request about a draft or rollout. */
+  public static StoreException invalid(String detail) {
     return new StoreException(EtcdError.INVALID_ROLLOUT, detail);
   }
 
@@ -92,5 +97,41 @@ public record Change(
   /** Returns the change that undoes this one. */
   public Change inverse() {
     return new Change(key, after, before, OptionalLong.empty());
+  }
+
+  /** Returns the application with its new list, if this changes a list of shared layers. */
+  public Optional<ApplicationKeys> newList() {
+    return SharedLayerList.ownerOf(key.toString()).map(owner -> owner.using(namesIn(after)));
+  }
+
+  /** Returns the application with its former list, if this changes a list of shared layers. */
+  public Optional<ApplicationKeys> formerList() {
+    return inverse().newList();
+  }
+
+  private static List<String> namesIn(Optional<Value> list) {
+    return SharedLayerList.parse(list.map(one -> one.bytes().toString()).orElse(""));
+  }
+
+  /** Returns the change that gives an application its list of shared layers. */
+  public static Change ofList(ApplicationKeys application) {
+    Value names =
+        new Value(Octets.utf8(SharedLayerList.format(application.uses())), Octets.utf8(""));
+    return new Change(
+        NamedLayers.listOf(application),
+        Optional.empty(),
+        Optional.of(names),
+        OptionalLong.empty());
+  }
+
+  /** Returns this change with the value that it replaces. */
+  public Change replacing(Optional<Value> present) {
+    return new Change(key, present, after, OptionalLong.empty());
+  }
+
+  /** Describes the change of a list, such as "shared layers from none to kafka". */
+  public Optional<String> describeList() {
+    return newList()
+        .map(list -> "shared layers " + ListChange.describe(namesIn(before), list.uses()));
   }
 }

@@ -1,9 +1,8 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 
 /**
  * The deadline at which a temporary change is undone, and how far restoring the previous values has
@@ -13,18 +12,14 @@ import java.util.Locale;
  * @param dueMillis when the change is to be undone, by the clock of the member that published it; 0
  *     before it is published
  * @param detail why the restore fails, what it has left unchanged, or who has cancelled it
- * @param cancelRequestedBy the user whose request to cancel the deadline waits for approval; the
- *     name is empty if there is no such request
  */
-public record Deadline(
-    long durationMillis, State state, long dueMillis, String detail, Identity cancelRequestedBy) {
-  private static final Identity NOBODY = new Identity("", "");
+public record Deadline(long durationMillis, State state, long dueMillis, String detail) {
   private static final long DURATION_MILLIS_MIN = 1_000;
   private static final long DURATION_MILLIS_MAX = Duration.ofDays(30).toMillis();
   private static final int DETAIL_CHARS_MAX = 1_000;
 
   /** The value for a permanent change, which has no deadline. */
-  public static final Deadline NONE = new Deadline(0, State.UNPUBLISHED, 0, "", NOBODY);
+  public static final Deadline NONE = new Deadline(0, State.UNPUBLISHED, 0, "");
 
   /**
    * How far restoring the previous values has got. The leader retries a failing restore until it
@@ -45,7 +40,7 @@ public record Deadline(
     if (durationMillis < DURATION_MILLIS_MIN || durationMillis > DURATION_MILLIS_MAX) {
       throw Change.invalid("a temporary change must last between one second and 30 days");
     }
-    return new Deadline(durationMillis, State.UNPUBLISHED, 0, "", NOBODY);
+    return new Deadline(durationMillis, State.UNPUBLISHED, 0, "");
   }
 
   public boolean exists() {
@@ -60,30 +55,17 @@ public record Deadline(
   /** Returns the deadline with its countdown started, unless it has started before. */
   public Deadline published(long nowMillis) {
     return exists() && state == State.UNPUBLISHED
-        ? new Deadline(durationMillis, State.PENDING, nowMillis + durationMillis, "", NOBODY)
+        ? new Deadline(durationMillis, State.PENDING, nowMillis + durationMillis, "")
         : this;
   }
 
-  /**
-   * Returns a copy of this deadline in the state {@code next}, with {@code why} as its detail text.
-   * A user's request to cancel the deadline is kept only if the new state is PENDING or FAILING.
-   */
   public Deadline in(State next, String why) {
-    return new Deadline(
-        durationMillis,
-        next,
-        dueMillis,
-        Texts.shortened(why, DETAIL_CHARS_MAX),
-        next == State.PENDING || next == State.FAILING ? cancelRequestedBy : NOBODY);
-  }
-
-  public Deadline withCancelRequest(Identity by) {
-    return new Deadline(durationMillis, state, dueMillis, detail, by);
+    return new Deadline(durationMillis, next, dueMillis, Texts.shortened(why, DETAIL_CHARS_MAX));
   }
 
   /** Returns the duration for messages, such as 1h30m. */
   public String describeDuration() {
-    return Duration.ofMillis(durationMillis).toString().substring(2).toLowerCase(Locale.ROOT);
+    return Texts.duration(durationMillis);
   }
 
   /**

@@ -1,9 +1,9 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import java.util.List;
 
 /**
- * The metadata of a draft. Its changes are stored separately, and are immutable.
+ * What someone proposes. Its changes are stored separately, and are immutable.
  *
  * @param id a random ID, which is part of the keys under which the changes are stored
  * @param author the user who created the draft; empty without authentication
@@ -12,14 +12,13 @@ import java.util.List;
  * @param parts the number of keys across which the encoded changes are stored
  * @param reached for a draft of a prefix that spans applications, such as {@code config/}: the
  *     application layers under that prefix that it changes
+ * @param deadline when a temporary change is undone; {@link Deadline#NONE} for a permanent one
  * @param users the applications, as key prefixes, with which a changed layer was shared when the
  *     draft's rollout was last started
- * @param approver the user who approved the draft; empty until then
- * @param approverRoles the roles that the approval rules required of the approver
- * @param deadline when a temporary change is undone; {@link Deadline#NONE} for a permanent one
  */
 public record Draft(
     String id,
+    Purpose purpose,
     String message,
     String author,
     String authorSubject,
@@ -29,13 +28,8 @@ public record Draft(
     int parts,
     List<String> layers,
     List<String> reached,
-    String approver,
-    List<String> approverRoles,
-    Signature approval,
-    Rejection rejection,
     Deadline deadline,
     List<String> users) {
-
   /**
    * The separator in {@code ID-DIGEST}, a longer form of a draft's ID. Other writes can alter which
    * properties a draft would change, and how. A reviewer then approves the draft with this longer
@@ -43,37 +37,29 @@ public record Draft(
    */
   public static final char REVIEW_MARK = '-';
 
-  /** Creates a draft without a deadline. */
-  public Draft(
+  /** Returns a permanent draft whose changes are stored in {@code parts} keys. */
+  public static Draft of(
       String id,
+      Purpose purpose,
       String message,
-      String author,
-      String authorSubject,
-      long createdMillis,
-      int keys,
-      long bytes,
+      Identity author,
+      long millis,
+      List<Change> changes,
       int parts,
-      List<String> layers,
-      List<String> reached,
-      String approver,
-      List<String> approverRoles,
-      Signature approval,
-      Rejection rejection) {
-    this(
+      List<String> layers) {
+    long bytes = changes.stream().mapToLong(Change::sizeBytes).sum();
+    return new Draft(
         id,
+        purpose,
         message,
-        author,
-        authorSubject,
-        createdMillis,
-        keys,
+        author.name(),
+        author.subject(),
+        millis,
+        changes.size(),
         bytes,
         parts,
         layers,
-        reached,
-        approver,
-        approverRoles,
-        approval,
-        rejection,
+        List.of(),
         Deadline.NONE,
         List.of());
   }
@@ -84,98 +70,22 @@ public record Draft(
     return mark < 0 ? id : id.substring(0, mark);
   }
 
-  public Draft approvedBy(String user, List<String> roles, Signature signature) {
-    return new Draft(
-        id,
-        message,
-        author,
-        authorSubject,
-        createdMillis,
-        keys,
-        bytes,
-        parts,
-        layers,
-        reached,
-        user,
-        roles,
-        signature,
-        Rejection.NONE,
-        deadline,
-        users);
-  }
-
-  /** Returns a copy without the approval, for use when the approval is no longer valid. */
-  public Draft withoutApproval() {
-    return rejected(rejection);
-  }
-
-  /**
-   * Returns a copy that is marked as rejected. It also removes any approval, so that a member of an
-   * earlier release, which ignores rejections, refuses to start the draft too.
-   */
-  public Draft rejected(Rejection by) {
-    return new Draft(
-        id,
-        message,
-        author,
-        authorSubject,
-        createdMillis,
-        keys,
-        bytes,
-        parts,
-        layers,
-        reached,
-        "",
-        List.of(),
-        Signature.NONE,
-        by,
-        deadline,
-        users);
-  }
-
   public Draft reaching(List<String> others) {
-    return new Draft(
-        id,
-        message,
-        author,
-        authorSubject,
-        createdMillis,
-        keys,
-        bytes,
-        parts,
-        layers,
-        others,
-        approver,
-        approverRoles,
-        approval,
-        rejection,
-        deadline,
-        users);
+    return with(others, deadline, users);
   }
 
   public Draft with(Deadline other) {
-    return new Draft(
-        id,
-        message,
-        author,
-        authorSubject,
-        createdMillis,
-        keys,
-        bytes,
-        parts,
-        layers,
-        reached,
-        approver,
-        approverRoles,
-        approval,
-        rejection,
-        other,
-        users);
+    return with(reached, other, users);
   }
 
   public Draft usedBy(List<String> targets) {
+    return with(reached, deadline, targets);
+  }
+
+  private Draft with(List<String> newReached, Deadline newDeadline, List<String> newUsers) {
     return new Draft(
         id,
+        purpose,
         message,
         author,
         authorSubject,
@@ -184,20 +94,12 @@ public record Draft(
         bytes,
         parts,
         layers,
-        reached,
-        approver,
-        approverRoles,
-        approval,
-        rejection,
-        deadline,
-        targets);
+        newReached,
+        newDeadline,
+        newUsers);
   }
 
   public Identity writtenBy() {
     return new Identity(author, authorSubject);
-  }
-
-  public boolean isRejected() {
-    return !rejection.user().isEmpty();
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import io.holdfast.server.auth.Caller;
 

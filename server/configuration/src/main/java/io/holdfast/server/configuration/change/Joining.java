@@ -1,8 +1,6 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import io.holdfast.formats.rollout.Assignment;
-import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.error.StoreException;
 import java.util.List;
 
 /**
@@ -27,8 +25,7 @@ public record Joining(
         || !Assignment.ID.matcher(id).matches()
         || lease == 0
         || !labels.stream().allMatch(label -> label.contains("="))) {
-      throw new StoreException(
-          EtcdError.INVALID_ROLLOUT,
+      throw Change.invalid(
           "expected an application, an ID of up to 32 hexadecimal digits, a lease, and labels as"
               + " name=value");
     }

@@ -1,15 +1,11 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
+import io.holdfast.server.configuration.model.StoredJson;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +23,6 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
   public static final String PREFIX = RolloutKeys.PREFIX + "alerts/";
 
   private static final int BYTES_MAX = 32 << 10;
-  private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-          .build();
 
   /**
    * One firing alert. Its times are by the clock of the member that received it.
@@ -87,16 +78,13 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
    * value is not the JSON that {@link #value} writes, or belongs under another key.
    */
   public static Optional<LayerAlerts> read(KeyValue pair, long nowMillis) {
-    try {
-      return Optional.ofNullable(JSON.readValue(pair.value(), LayerAlerts.class))
-          .filter(all -> all.key().equals(Key.of(pair.key())))
-          .map(
-              all ->
-                  all.with(
-                      all.alerts.stream().filter(one -> one.expiresMillis > nowMillis).toList()));
-    } catch (IOException malformed) {
-      return RolloutJson.unreadable(Key.of(pair.key()));
-    }
+    return StoredJson.read(pair.value(), LayerAlerts.class)
+        .or(() -> RolloutJson.unreadable(Key.of(pair.key())))
+        .filter(all -> all.key().equals(Key.of(pair.key())))
+        .map(
+            all ->
+                all.with(
+                    all.alerts.stream().filter(one -> one.expiresMillis > nowMillis).toList()));
   }
 
   public Key key() {
@@ -105,15 +93,7 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
 
   /** Returns the value to store, or empty if there are no alerts and the key is to be deleted. */
   public Optional<byte[]> value() {
-    return alerts.isEmpty() ? Optional.empty() : Optional.of(json(this));
-  }
-
-  private static byte[] json(Object value) {
-    try {
-      return JSON.writeValueAsBytes(value);
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
+    return alerts.isEmpty() ? Optional.empty() : Optional.of(StoredJson.write(this));
   }
 
   public LayerAlerts with(List<Alert> others) {
@@ -124,7 +104,7 @@ public record LayerAlerts(String layer, String user, List<String> onlyLayers, Li
   public LayerAlerts limited() {
     int bytes = 0;
     for (int count = 0; count < alerts.size(); count++) {
-      bytes += json(alerts.get(count)).length;
+      bytes += StoredJson.write(alerts.get(count)).length;
       if (bytes > BYTES_MAX) {
         return with(alerts.subList(0, count));
       }

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import com.google.common.primitives.Bytes;
 import io.holdfast.server.apply.Command;

@@ -1,13 +1,14 @@
-package io.holdfast.server.service;
+package io.holdfast.server.configuration.change;
 
-import io.holdfast.server.error.StoreException;
+import io.holdfast.server.configuration.model.Plan;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.service.WriteFinding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The predicted result of a series of writes, as one caller may see it (docs/adr/0078).
+ * The predicted result of a series of writes, as one caller may see it (docs/adr/0070).
  *
  * @param writes the effect on each key, with one list per revision
  * @param findings the refusals and warnings, with one list per revision
@@ -18,7 +19,7 @@ import java.util.Optional;
 public record Preview(
     List<List<Write>> writes,
     Plan plan,
-    List<List<Finding>> findings,
+    List<List<WriteFinding>> findings,
     Map<String, Long> usage,
     Optional<String> draftId) {
   /**
@@ -36,36 +37,5 @@ public record Preview(
     UPDATE,
     DELETE,
     NONE
-  }
-
-  /** The cause of a finding, by which a client chooses the remedy. */
-  public enum Kind {
-    OTHER,
-    PERMISSION,
-    APPROVAL,
-    SCHEMA,
-    QUOTA,
-    SIZE,
-    CONFLICT,
-    RESERVED_KEY,
-    DRAFT_NAME,
-    SPACE
-  }
-
-  /**
-   * A reason for which a write would be refused, or a warning about it.
-   *
-   * @param refusal true if the write would be refused, false for a warning
-   * @param key the key or prefix concerned; empty if the finding is about the whole write
-   * @param message describes the cause. It quotes no stored value, and suggests no command to run
-   */
-  public record Finding(Kind kind, boolean refusal, String key, String property, String message) {
-    public static Finding refusal(Kind kind, String key, String message) {
-      return new Finding(kind, true, key, "", message);
-    }
-
-    public static Finding refusal(Kind kind, String key, StoreException error) {
-      return refusal(kind, key, error.detail().orElseGet(error::summary));
-    }
   }
 }

@@ -1,17 +1,17 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
+import com.google.common.primitives.Longs;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.rollout.Assignment;
-import io.holdfast.server.member.usecase.SkippedApproval;
-import io.holdfast.server.rollout.machine.Findings;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.machine.Turn;
+import io.holdfast.server.configuration.change.machine.Findings;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.change.machine.Progression;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.machine.Turn;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -25,9 +25,9 @@ import java.util.stream.Stream;
  *     or if the draft was published at once
  * @param updatedMillis when this record was stored, by the clock of the member that stored it; only
  *     for display
- * @param reason why the rollout was rolled back, who promoted it early, or why it has stopped
- *     restarting instances
+ * @param reason why the latest run has ended early; only for display
  * @param findings what the instances that tried the changes reported; stored when the rollout ends
+ * @param events what has happened so far, the oldest first; see {@link Timeline}
  */
 public record Rollout(
     String name,
@@ -38,7 +38,9 @@ public record Rollout(
     Run run,
     long updatedMillis,
     String reason,
-    Findings findings) {
+    Findings findings,
+    List<Event> events) {
+  static final String RESTARTS_FAILED = "no further instance is restarted: ";
 
   /** The state of a draft or rollout. A paused rollout is {@code ACTIVE} too. */
   public enum State {
@@ -49,30 +51,11 @@ public record Rollout(
   }
 
   /**
-   * Who started the rollout, when, and with which exemptions.
+   * Who started the rollout, and when. The leader's writes have this user's permissions.
    *
    * @param overridesSchema whether the final write of the changes may violate a schema
-   * @param emergency whether it was started or promoted without a required approval
-   * @param skip who skipped the approval and why; see {@link Rollout#skippedApproval}
    */
-  public record Start(
-      String user,
-      long millis,
-      boolean overridesSchema,
-      boolean emergency,
-      Signature signature,
-      SkippedApproval skip) {
-    static final SkippedApproval NO_SKIP = new SkippedApproval("", "");
-
-    public Start(
-        String user, long millis, boolean overridesSchema, boolean emergency, Signature signature) {
-      this(user, millis, overridesSchema, emergency, signature, NO_SKIP);
-    }
-
-    public Start skipping(SkippedApproval by) {
-      return new Start(user, millis, overridesSchema, true, signature, by);
-    }
-  }
+  public record Start(String user, long millis, boolean overridesSchema, Signature signature) {}
 
   public static Rollout of(String name, ApplicationKeys target, Draft draft) {
     return new Rollout(
@@ -80,11 +63,24 @@ public record Rollout(
         target.target(),
         draft,
         State.DRAFT,
-        new Start("", 0, false, false, Signature.NONE),
+        new Start("", 0, false, Signature.NONE),
         Run.of("", List.of(), 0, Run.Options.NONE),
         draft.createdMillis(),
         "",
-        Findings.NONE);
+        Findings.NONE,
+        List.of(Event.of(Event.Kind.CREATED, draft.author(), draft.createdMillis(), "")));
+  }
+
+  public Timeline timeline() {
+    return new Timeline(events);
+  }
+
+  public boolean is(Purpose.Kind kind) {
+    return draft.purpose().kind() == kind;
+  }
+
+  public boolean isRejected() {
+    return timeline().rejection().isPresent();
   }
 
   public ApplicationKeys place() {
@@ -128,6 +124,11 @@ public record Rollout(
    */
   public boolean isWide() {
     return !draft.reached().isEmpty();
+  }
+
+  /** Returns the layers of applications that it changes, whatever its target is. */
+  public List<String> changedLayers() {
+    return isWide() ? draft.reached() : draft.layers();
   }
 
   /**
@@ -178,7 +179,7 @@ public record Rollout(
 
   /** Whether it changes no key, and only restarts instances. */
   public boolean isRestartOnly() {
-    return draft.keys() == 0;
+    return is(Purpose.Kind.RESTART);
   }
 
   /**
@@ -197,59 +198,86 @@ public record Rollout(
     return state == State.DRAFT || state == State.ROLLED_BACK;
   }
 
-  public Rollout with(Draft approved) {
-    return new Rollout(name, target, approved, state, start, run, updatedMillis, reason, findings);
-  }
-
-  /**
-   * Returns a copy that records a skipped approval. It is used to promote a rollout in progress
-   * whose approval is no longer valid.
-   */
-  public Rollout skipping(SkippedApproval by) {
+  public Rollout with(Draft other) {
     return new Rollout(
-        name,
-        target,
-        draft.withoutApproval(),
-        state,
-        start.skipping(by),
-        run,
-        updatedMillis,
-        reason,
-        findings);
-  }
-
-  /**
-   * Returns who skipped the required approval when the rollout was last started or promoted, and
-   * why. The reason is empty if an earlier release last wrote the record.
-   */
-  public Optional<SkippedApproval> skippedApproval() {
-    return Optional.of(start.skip())
-        .filter(any -> start.emergency() && state != State.DRAFT)
-        .map(
-            skip ->
-                skip.user().isEmpty() ? new SkippedApproval(start.user(), skip.reason()) : skip);
+        name, target, other, state, start, run, updatedMillis, reason, findings, events);
   }
 
   public Rollout with(Findings found) {
-    return new Rollout(name, target, draft, state, start, run, updatedMillis, reason, found);
+    return new Rollout(
+        name, target, draft, state, start, run, updatedMillis, reason, found, events);
+  }
+
+  /** Returns this rollout after one more event. */
+  public Rollout with(Event event) {
+    return showing(reason, Stream.concat(events.stream(), Stream.of(event)).toList());
+  }
+
+  /** Returns a copy with other texts, for a user who may not see the stored ones. */
+  public Rollout showing(String shownReason, List<Event> shownEvents) {
+    return new Rollout(
+        name, target, draft, state, start, run, updatedMillis, shownReason, findings, shownEvents);
+  }
+
+  public Rollout because(String why) {
+    return showing(why, events);
   }
 
   public Rollout started(Start by, Run first) {
     return new Rollout(
-        name, target, draft, State.ACTIVE, by, first, by.millis(), "", Findings.NONE);
+            name, target, draft, State.ACTIVE, by, first, by.millis(), "", Findings.NONE, events)
+        .with(
+            Event.of(
+                Event.Kind.STARTED, is(Purpose.Kind.RESTORE) ? "" : by.user(), by.millis(), ""));
   }
 
   public Rollout at(Run next, long nowMillis) {
-    return new Rollout(name, target, draft, state, start, next, nowMillis, reason, findings);
+    return new Rollout(
+        name, target, draft, state, start, next, nowMillis, reason, findings, events);
   }
 
   /**
-   * Returns this rollout as ended. The deadline of a temporary change counts from its completion.
+   * Returns the progress with the bake time that has passed since the leader last stored it. That
+   * is measured by wall clocks, so it counts for at most the interval of those writes.
    */
-  public Rollout ended(State outcome, String why, long nowMillis) {
-    Draft timed =
-        outcome == State.COMPLETED ? draft.with(draft.deadline().published(nowMillis)) : draft;
-    return new Rollout(name, target, timed, outcome, start, run, nowMillis, why, findings);
+  public Run runAt(long nowMillis) {
+    if (!isActive() || run.paused() || run.phase() != Run.Phase.BAKING) {
+      return run;
+    }
+    long since =
+        Longs.constrainToRange(
+            nowMillis - updatedMillis, 0, Progression.BAKE_RECORDED_EVERY_MILLIS);
+    return run.baking(Math.min(run.current().bakeMillis(), run.bakedMillis() + since));
+  }
+
+  /** Returns this rollout as published. The deadline of a temporary change counts from now. */
+  public Rollout completed(String why, long nowMillis) {
+    return with(draft.with(draft.deadline().published(nowMillis)))
+        .ended(State.COMPLETED, why, Event.of(Event.Kind.COMPLETED, "", nowMillis, ""));
+  }
+
+  public Rollout ended(State outcome, String why, Event end) {
+    return new Rollout(
+            name,
+            target,
+            draft,
+            outcome,
+            start,
+            runAt(end.millis()),
+            end.millis(),
+            why,
+            findings,
+            events)
+        .with(end);
+  }
+
+  /** Returns why the latest run has ended early, and why its restarts have stopped. */
+  public String describeReason() {
+    return timeline()
+        .run()
+        .last(Event.Kind.RESTARTS_FAILED)
+        .map(one -> (reason.isEmpty() ? "" : reason + "; ") + RESTARTS_FAILED + one.detail())
+        .orElse(reason);
   }
 
   /**

@@ -1,26 +1,20 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Maps;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.rollout.RestartConsent;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.model.StoredJson;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyValue;
-import io.holdfast.server.rollout.machine.Findings;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.machine.Turn;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,25 +30,13 @@ import java.util.stream.Stream;
 public final class RolloutJson {
   private static final SparseLog UNREADABLE =
       SparseLog.of(System.getLogger(RolloutJson.class.getName()));
-  private static final int FORMAT = 1;
 
   /**
-   * The format number of a record whose rollout has options, such as {@code --restart}. Releases
-   * that would ignore the options refuse to read this format.
+   * The format that is written. Records of the formats from 1 on lack only some fields. Feature
+   * level 12 has added the events and {@code errorsBefore} under the same number; see {@link
+   * EarlierRecords}.
    */
-  private static final int FORMAT_WITH_OPTIONS = 2;
-
-  /**
-   * The format number of a record whose rollout restarts instances automatically: the leader asks
-   * them to exit.
-   */
-  private static final int FORMAT_WITH_EXITS = 3;
-
-  /**
-   * The format number of a record that a member below feature level 10 would misread, such as one
-   * with restarts but no stages.
-   */
-  private static final int FORMAT_OF_LEVEL_10 = 4;
+  private static final int FORMAT = 4;
 
   private static final int REPORT_BYTES_MAX = 256 << 10;
   private static final int ENTRIES_MAX = 64;
@@ -65,12 +47,7 @@ public final class RolloutJson {
       Maps.uniqueIndex(
           EnumSet.complementOf(EnumSet.of(Evidence.State.UNCHANGED)), Evidence.State::label);
 
-  private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-          .visibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-          .build();
+  static final ObjectMapper JSON = StoredJson.MAPPER;
 
   /**
    * The JSON value under which a rollout is stored.
@@ -83,17 +60,9 @@ public final class RolloutJson {
   private RolloutJson() {}
 
   public static byte[] write(Rollout rollout, long decidedRevision) {
-    return bytes(new Versioned(formatOf(rollout), rollout, decidedRevision));
-  }
-
-  private static int formatOf(Rollout rollout) {
-    Run run = rollout.run();
-    if (run.restartsAfterWrite() || run.isQueued() || rollout.draft().deadline().exists()) {
-      return FORMAT_OF_LEVEL_10;
-    } else if (run.options().equals(Run.Options.NONE)) {
-      return FORMAT;
-    }
-    return run.isAutomatic() ? FORMAT_WITH_EXITS : FORMAT_WITH_OPTIONS;
+    ObjectNode tree = JSON.valueToTree(new Versioned(FORMAT, rollout, decidedRevision));
+    EarlierRecords.addFieldsOfLevel11(tree.withObjectProperty("rollout"), rollout);
+    return StoredJson.write(tree);
   }
 
   /**
@@ -114,15 +83,7 @@ public final class RolloutJson {
       String[] parts = label.split("=", 2);
       report.withObjectProperty("labels").put(parts[0], parts[1]);
     }
-    return bytes(report);
-  }
-
-  private static byte[] bytes(Object value) {
-    try {
-      return JSON.writeValueAsBytes(value);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return StoredJson.write(report);
   }
 
   /**
@@ -145,27 +106,15 @@ public final class RolloutJson {
   public static Optional<Rollout> rollout(KeyValue pair, long restoredRevision) {
     try {
       JsonNode tree = JSON.readTree(pair.value());
-      addDefault(tree.at("/rollout/draft"), "approval", Signature.NONE);
-      addDefault(tree.at("/rollout/draft"), "rejection", Rejection.NONE);
-      addDefault(tree.at("/rollout/start"), "signature", Signature.NONE);
-      addDefault(tree.at("/rollout/start"), "skip", Rollout.Start.NO_SKIP);
-      addDefault(tree.at("/rollout/draft"), "authorSubject", "");
-      addDefault(tree.at("/rollout/draft"), "reached", List.of());
-      addDefault(tree.at("/rollout/draft"), "users", List.of());
-      addDefault(tree.at("/rollout/draft"), "deadline", Deadline.NONE);
-      addDefault(tree.at("/rollout/draft/approval"), "subject", "");
-      addDefault(tree.at("/rollout/start/signature"), "subject", "");
-      addDefault(tree.at("/rollout/run"), "options", Run.Options.NONE);
-      addDefault(tree.at("/rollout/run"), "places", Run.Places.NONE);
-      addDefault(tree.at("/rollout/run"), "turn", Turn.NONE);
-      addDefault(tree.at("/rollout/run/options"), "exits", Run.Exits.NONE);
-      addDefault(tree.at("/rollout"), "findings", Findings.NONE);
-      addDefault(tree.at("/rollout/findings"), "failure", Findings.Failure.NONE);
-      addDefault(tree, "decidedRevision", pair.modRevision() - 1);
+      if (tree.path("rollout") instanceof ObjectNode record && !record.has("events")) {
+        EarlierRecords.upgrade(record);
+        EarlierRecords.addDefault(tree, "decidedRevision", pair.modRevision() - 1);
+      }
+      EarlierRecords.addDefault(tree.path("rollout").path("run"), "errorsBefore", Map.of());
       Versioned stored = JSON.treeToValue(tree, Versioned.class);
       return stored != null
-              && stored.format() >= FORMAT
-              && stored.format() <= FORMAT_OF_LEVEL_10
+              && stored.format() >= 1
+              && stored.format() <= FORMAT
               && isUsable(stored.rollout())
           ? Optional.of(pausedIfRestored(stored, restoredRevision))
           : unreadable(Key.of(pair.key()));
@@ -182,13 +131,6 @@ public final class RolloutJson {
     Run run = rollout.isActive() ? rollout.run().afterRestore() : rollout.run();
     return rollout.at(
         run.with(run.turn().withRestored(rollout.isRestarting())), rollout.updatedMillis());
-  }
-
-  /** Adds a default for a field that is missing because an earlier release wrote the record. */
-  private static void addDefault(JsonNode parent, String field, Object none) {
-    if (parent instanceof ObjectNode object && !object.has(field)) {
-      object.set(field, JSON.valueToTree(none));
-    }
   }
 
   private static boolean isUsable(Rollout rollout) {
@@ -240,7 +182,8 @@ public final class RolloutJson {
             report.path("startRevision").asLong(Long.MAX_VALUE),
             // The instance is still initializing if its report has the field startRevision, but not
             // yet the field states. A client library of an earlier release writes neither.
-            report.has("startRevision") && !report.has("states")));
+            report.has("startRevision") && !report.has("states"),
+            ReportedErrors.parse(report.path("errors"))));
   }
 
   private static RestartConsent.Answer answer(JsonNode answer) {

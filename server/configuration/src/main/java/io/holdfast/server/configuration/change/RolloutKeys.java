@@ -1,11 +1,9 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import com.google.common.base.Strings;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
-import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.HexFormat;
@@ -60,14 +58,12 @@ public final class RolloutKeys {
     if (prefix.length() > TARGET_CHARS_MAX
         || !prefix.endsWith("/")
         || ApplicationKeys.of(prefix).application().isEmpty()) {
-      throw new StoreException(
-          EtcdError.INVALID_ROLLOUT,
+      throw Change.invalid(
           "expected a prefix of up to 500 characters that ends with a name and a slash, such as"
               + " config/shop/");
     }
     if (prefix.startsWith(INTERNAL)) {
-      throw new StoreException(
-          EtcdError.INVALID_ROLLOUT, "the keys under " + INTERNAL + " belong to the store");
+      throw Change.invalid("the keys under " + INTERNAL + " belong to the store");
     }
     return ApplicationKeys.of(prefix);
   }

@@ -1,20 +1,18 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.ErrorRequest;
 import io.holdfast.formats.rollout.RestartRequest;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.error.StoreException;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.InstanceReports;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
-import io.holdfast.server.rollout.machine.Instance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +25,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads drafts, rollouts, reports and the keys that they concern, all at one revision. */
 public record RolloutReader(StoreView view) {
@@ -66,6 +65,15 @@ public record RolloutReader(StoreView view) {
     return pair(RolloutKeys.record(name)).flatMap(this::stored);
   }
 
+  /** Returns a summary's record, or nothing if it does not exist at this revision. */
+  public Stream<Stored> recordOf(Summary summary) {
+    return find(summary.name()).stream();
+  }
+
+  public Stream<Rollout> rolloutOf(Summary summary) {
+    return recordOf(summary).map(Stored::rollout);
+  }
+
   private Optional<Stored> stored(KeyValue pair) {
     return RolloutJson.rollout(pair, view.restoredRevision())
         .map(rollout -> new Stored(rollout, pair.modRevision()));
@@ -82,6 +90,10 @@ public record RolloutReader(StoreView view) {
           keys.add(pair);
         });
     return keys;
+  }
+
+  public Stream<Key> names(KeyRange range) {
+    return keys(range).stream().map(pair -> Key.of(pair.key()));
   }
 
   /** Returns a key's modification revision, or 0 if it does not exist. */
@@ -139,13 +151,19 @@ public record RolloutReader(StoreView view) {
   }
 
   public List<ApprovalRule> rules() {
+    return rules(KeyRange.prefix(RolloutKeys.APPROVAL));
+  }
+
+  /** Returns the rules that are stored in a part of {@link RolloutKeys#APPROVAL}. */
+  public List<ApprovalRule> rules(KeyRange keys) {
     List<ApprovalRule> rules = new ArrayList<>();
-    forEach(
-        RolloutKeys.APPROVAL,
+    view.forEach(
+        keys,
+        true,
         pair -> {
           String prefix = text(pair.key()).substring(RolloutKeys.APPROVAL.length());
           if (prefix.endsWith("/")) {
-            rules.add(new ApprovalRule(prefix, text(pair.value())));
+            rules.add(ApprovalRule.read(this, prefix, text(pair.value())));
           }
         });
     return List.copyOf(rules);
@@ -177,8 +195,7 @@ public record RolloutReader(StoreView view) {
           pair(RolloutKeys.uploadPart(user, uploadId, number))
               .orElseThrow(
                   () ->
-                      new StoreException(
-                          EtcdError.INVALID_ROLLOUT,
+                      Change.invalid(
                           "a part of the upload is missing or has expired; send all again"));
       List<Change> decoded = ChangeCodec.decode(part.value());
       bytes += decoded.stream().mapToLong(Change::sizeBytes).sum();
@@ -249,40 +266,6 @@ public record RolloutReader(StoreView view) {
   }
 
   /**
-   * Returns a warning with the number of running instances that should read a changed shared layer
-   * but do not, if there are any.
-   */
-  public Optional<String> unreachedBy(Rollout rollout) {
-    return unreachedBy(rollout, rollout.reach().users());
-  }
-
-  /**
-   * Returns a warning about running instances that should read a changed shared layer but do not,
-   * counting only those of the given applications.
-   */
-  public Optional<String> unreachedBy(Rollout rollout, Collection<ApplicationKeys> users) {
-    Reach reach = rollout.reach();
-    InstanceReports reports = new InstanceReports(view);
-    long count = 0;
-    for (ApplicationKeys user : users) {
-      count +=
-          WorkMeter.part(
-              () ->
-                  reports.withOtherLayers(resolve(user)).stream()
-                      .mapToLong(one -> one.countMissing(reach))
-                      .sum());
-    }
-    return count == 0
-        ? Optional.empty()
-        : Optional.of(
-            "the change does not reach "
-                + (count == 1
-                    ? "1 running instance, which does"
-                    : count + " running instances, which do")
-                + " not read the shared layer; holdfast application describe has the remedy for each application");
-  }
-
-  /**
    * Returns the running instances that read a layer that the rollout changes. If two reports have
    * the same instance ID, the newer one is used.
    */
@@ -342,6 +325,18 @@ public record RolloutReader(StoreView view) {
         Assignment.PREFIX,
         pair ->
             RestartRequest.parse(text(pair.key()), text(pair.value()))
+                .filter(one -> one.run().equals(rollout.run().id()))
+                .ifPresent(requests::add));
+    return requests;
+  }
+
+  List<ErrorRequest> errorRequests(Rollout rollout) {
+    List<ErrorRequest> requests = new ArrayList<>();
+    forEach(
+        rollout.reach(),
+        Assignment.PREFIX,
+        pair ->
+            ErrorRequest.parse(text(pair.key()), text(pair.value()))
                 .filter(one -> one.run().equals(rollout.run().id()))
                 .ifPresent(requests::add));
     return requests;

@@ -1,9 +1,9 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import com.google.common.hash.Hashing;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.KeyRange;
@@ -78,11 +78,6 @@ public record StartScope(
             problem -> {
               throw Change.invalid(problem);
             });
-  }
-
-  /** Creates a scope without named shared layers. */
-  public StartScope(String namespace, String prefix, String application, List<String> profiles) {
-    this(namespace, prefix, application, profiles, List.of());
   }
 
   /**

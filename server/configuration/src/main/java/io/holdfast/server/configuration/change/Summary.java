@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import io.holdfast.formats.layers.Reach;
 import java.util.Comparator;
@@ -7,11 +7,14 @@ import java.util.stream.Stream;
 
 /**
  * The fields of a rollout's record that are needed to find, count and expire it without reading it.
+ *
+ * @param reviewed whether its latest run had an approval
  */
 public record Summary(
     String name,
     long modRevision,
     String draftId,
+    Purpose purpose,
     String target,
     List<String> reached,
     List<String> users,
@@ -23,12 +26,14 @@ public record Summary(
     boolean paused,
     boolean restart,
     boolean restarting,
-    boolean restartOnly,
+    boolean reviewed,
     boolean revertWithRestarts,
     long updatedMillis,
     long startedMillis) {
   public static final Comparator<Summary> NEWEST_FIRST =
-      Comparator.comparingLong(Summary::modRevision).reversed();
+      Comparator.comparingLong(Summary::modRevision)
+          .thenComparingLong(Summary::updatedMillis)
+          .reversed();
 
   /**
    * Summarizes a rollout's record. Repeated strings, such as the target, are interned to save
@@ -40,6 +45,7 @@ public record Summary(
         one.name(),
         stored.modRevision(),
         one.draft().id(),
+        one.draft().purpose(),
         one.target().intern(),
         List.copyOf(one.draft().reached()),
         List.copyOf(one.draft().users()),
@@ -51,7 +57,7 @@ public record Summary(
         one.run().paused(),
         one.run().options().restart(),
         one.isRestarting(),
-        one.isRestartOnly(),
+        !one.timeline().approversOfRun().isEmpty(),
         one.isRevertWithRestarts(),
         one.updatedMillis(),
         one.start().millis());
@@ -84,5 +90,9 @@ public record Summary(
 
   public boolean hasEnded() {
     return state == Rollout.State.COMPLETED || state == Rollout.State.ROLLED_BACK;
+  }
+
+  public boolean restartOnly() {
+    return purpose.kind() == Purpose.Kind.RESTART;
   }
 }

@@ -1,11 +1,13 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.Collections2;
 import com.google.common.hash.Hashing;
-import io.holdfast.server.mvcc.Key;
+import io.holdfast.formats.text.ShortList;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.stream.Collectors;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Locale;
 
 /** Truncates users' text in messages, which must fit in a gRPC status. */
 public final class Texts {
@@ -33,18 +35,23 @@ public final class Texts {
     return kept.length() < text.length() ? kept + "..." : kept.toString();
   }
 
-  /** Lists the first few keys, and the number of the others. */
-  public static String keys(List<Key> keys) {
-    String first =
-        keys.stream()
-            .limit(KEYS_MAX)
-            .map(key -> shortened(key.toString()))
-            .collect(Collectors.joining(", "));
-    return keys.size() > KEYS_MAX ? first + " and " + (keys.size() - KEYS_MAX) + " more" : first;
+  /** Lists the first few keys or names, and the number of the others. */
+  public static String keys(Collection<?> keys) {
+    return list(keys, KEYS_MAX);
+  }
+
+  /** Lists up to {@code max} shortened names, and the number of the others. */
+  public static String list(Collection<?> names, int max) {
+    return ShortList.of(Collections2.transform(names, one -> shortened(one.toString())), max);
   }
 
   /** Returns a digest of a text, as 24 hexadecimal digits. */
   public static String digest(String text) {
     return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString().substring(0, 24);
+  }
+
+  /** Formats a duration, such as 1h30m. */
+  public static String duration(long millis) {
+    return Duration.ofMillis(millis).toString().substring(2).toLowerCase(Locale.ROOT);
   }
 }

@@ -1,17 +1,18 @@
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;
 
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.ErrorRequest;
 import io.holdfast.formats.rollout.RestartRequest;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.machine.Instance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,9 +166,26 @@ public final class Transaction {
     return this;
   }
 
+  /** Asks these instances for their counts of errors, and deletes the requests to all others. */
+  public Transaction requestErrors(Rollout rollout, List<Instance> asked) {
+    List<ErrorRequest> requests =
+        asked.stream()
+            .map(
+                one ->
+                    new ErrorRequest(
+                        one.application(), one.id(), rollout.run().id(), rollout.run().check()))
+            .toList();
+    List<String> keys = requests.stream().map(ErrorRequest::key).toList();
+    requests.forEach(one -> put(Key.of(one.key()), utf8(one.value())));
+    reader.errorRequests(rollout).stream()
+        .filter(one -> !keys.contains(one.key()))
+        .forEach(one -> deleteIfPresent(Key.of(one.key())));
+    return this;
+  }
+
   public Transaction unassign(Rollout rollout) {
     reader.assignments(rollout).forEach(one -> delete(KeyRange.single(Key.of(one.key()))));
-    return this;
+    return requestErrors(rollout, List.of());
   }
 
   /**
@@ -222,6 +240,11 @@ public final class Transaction {
       delete(started);
     }
     return put(RolloutKeys.completed(draft.id()), new byte[0]);
+  }
+
+  public Transaction addAll(List<Operation> writes) {
+    operations.addAll(writes);
+    return this;
   }
 
   private Transaction put(Key key, byte[] value) {

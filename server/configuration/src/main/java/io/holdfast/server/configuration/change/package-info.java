@@ -1,6 +1,6 @@
 /**
  * Drafts, rollouts and approval rules, and their form as keys under {@code holdfast/rollouts/}
- * (docs/adr/0060). Start reading at {@code RolloutFeature}. The other classes are mostly immutable
- * values and readers of one revision, and have no threads.
+ * (docs/adr/0060). Start reading at {@code usecase.RolloutUseCases}. The classes here are mostly
+ * immutable values and readers of one revision, and have no threads.
  */
-package io.holdfast.server.rollout;
+package io.holdfast.server.configuration.change;

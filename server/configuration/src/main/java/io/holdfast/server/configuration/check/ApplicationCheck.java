@@ -1,31 +1,38 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.check.application.AffectedKeys;
+import io.holdfast.server.configuration.check.application.ApplicationRule;
+import io.holdfast.server.configuration.check.application.Declarations;
+import io.holdfast.server.configuration.check.application.Findings;
+import io.holdfast.server.configuration.check.application.LayerIndex;
+import io.holdfast.server.configuration.check.application.NameStems;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.model.KeySearch;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.AffectedKeys;
-import io.holdfast.server.schema.application.ApplicationRule;
-import io.holdfast.server.schema.application.Declarations;
-import io.holdfast.server.schema.application.Findings;
-import io.holdfast.server.schema.application.LayerIndex;
-import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -63,7 +70,7 @@ final class ApplicationCheck {
   private final Catalog catalog;
   private final ApplicationKeys place;
   private final Function<StoredSchema, Declarations> parser;
-  private final Map<StoredSchema, Declarations> newest = new LinkedHashMap<>();
+  private final Supplier<Map<StoredSchema, Declarations>> newest;
   private final Map<String, Boolean> declared = new HashMap<>();
   private final Findings findings = new Findings();
 
@@ -76,9 +83,17 @@ final class ApplicationCheck {
     this.catalog = catalog;
     this.place = place;
     this.parser = version -> cache.parsed(store, version).declarations().orElseThrow();
-    catalog.versions().stream()
-        .limit(NEWEST_MAX)
-        .forEach(one -> newest.put(one, parser.apply(one)));
+    this.newest =
+        Suppliers.memoize(
+            () -> Maps.toMap(Iterables.limit(catalog.versions(), NEWEST_MAX), parser::apply));
+  }
+
+  /**
+   * Parses the newest schemas on first use. That must be outside the limits of an environment's
+   * check, which are not meant for parsing, and stop counting the memory when it ends.
+   */
+  private Map<StoredSchema, Declarations> newest() {
+    return newest.get();
   }
 
   private Application layersOf(SortedMap<Octets, StoredValue> stored, Set<String> unread) {
@@ -89,11 +104,11 @@ final class ApplicationCheck {
   }
 
   private Declarations declarationsOf(StoredSchema version) {
-    return newest.containsKey(version) ? newest.get(version) : parser.apply(version);
+    return newest().containsKey(version) ? newest().get(version) : parser.apply(version);
   }
 
   private ApplicationRule ruleOf(Declarations version, List<String> profiles) {
-    return new ApplicationRule(place, version, profiles, List.copyOf(newest.values()));
+    return new ApplicationRule(place, version, profiles, List.copyOf(newest().values()));
   }
 
   /**
@@ -127,7 +142,7 @@ final class ApplicationCheck {
     // application has a layer of its own.
     List<String> wide = new ArrayList<>(List.of(place.shared().profilesPrefix()));
     place.named().forEach(layer -> wide.addAll(layer.ownPrefixes()));
-    if (!place.isShared() && !write.under(wide).isEmpty()) {
+    if (!place.isShared() && write.touches(wide)) {
       addProfilesOfLayers(store, named);
     }
     catalog
@@ -136,13 +151,14 @@ final class ApplicationCheck {
             (profiles, versions) -> {
               List<String> layers = place.layers(profiles);
               List<String> changed =
-                  layers.stream().filter(layer -> !write.under(List.of(layer)).isEmpty()).toList();
+                  layers.stream().filter(layer -> write.touches(List.of(layer))).toList();
               if (!changed.isEmpty() && viewer.checks(place, profiles)) {
                 Environment environment = new Environment(profiles, versions, shared);
                 Write part = write.under(changed);
-                if (!allWarnings && environment.acceptsByAffectedKeys(part)) {
+                if (!allWarnings && environment.acceptsWithoutWholeLayers(part)) {
                   return;
                 }
+                newest();
                 // First check the write together with all layers that these profiles read. If that
                 // exceeds a size or work limit, check only the layers that the write changes. If
                 // that fails too, refuse the write, unless it only deletes keys; then just warn.
@@ -162,14 +178,8 @@ final class ApplicationCheck {
 
   /** Adds the profiles for which the application has a layer of its own. */
   private void addProfilesOfLayers(StoreView view, Set<String> profiles) {
-    view.forEach(
-        KeyRange.prefix(place.profilesPrefix()),
-        false,
-        pair ->
-            place
-                .profileOf(Key.of(pair.key()).toString())
-                .filter(profiles::add)
-                .ifPresent(added -> WorkMeter.hold(pair.key().length)));
+    KeySearch.folders(view, place.profilesPrefix())
+        .forEach(layer -> place.profileOf(layer).ifPresent(profiles::add));
   }
 
   private Set<String> profilesIn(Write write) {
@@ -202,6 +212,7 @@ final class ApplicationCheck {
   }
 
   private List<Finding> inAllEnvironments(Consumer<Environment> check) {
+    newest();
     Set<String> named = WorkMeter.part(() -> profilesIn(read(List.of(place.target()))));
     addProfilesOfLayers(values, named);
     catalog
@@ -233,10 +244,28 @@ final class ApplicationCheck {
   /** Returns the application's newest schemas, and all that were published with these profiles. */
   List<Declarations> declarationsUnder(List<String> profiles) {
     return catalog.versions().stream()
-        .filter(one -> newest.containsKey(one) || one.profiles().equals(profiles))
+        .filter(one -> newest().containsKey(one) || one.profiles().equals(profiles))
         .map(this::declarationsOf)
         .toList();
   }
+
+  private Optional<LayerIndex> indexOf(String layer) {
+    return cache.indexAt(store, place, layer);
+  }
+
+  /** Returns empty if the work exceeds {@link #AFFECTED_STEPS_MAX}. */
+  private static <T> Optional<T> quickly(Supplier<Optional<T>> work) {
+    List<T> found = new ArrayList<>(1);
+    Limit.attempt(AFFECTED_STEPS_MAX, () -> work.get().ifPresent(found::add));
+    return found.stream().findFirst();
+  }
+
+  private static boolean holds(BooleanSupplier test) {
+    return quickly(() -> Optional.of(test.getAsBoolean())).orElse(false);
+  }
+
+  /** The new value of each written key, and the indexes of the layers that the caller may read. */
+  private record SmallWrite(Map<Octets, Optional<StoredValue>> values, List<LayerIndex> indexes) {}
 
   private KeyState read(List<String> layers) {
     return KeyState.read(values, layers.stream().map(KeyRange::prefix).toList());
@@ -265,33 +294,65 @@ final class ApplicationCheck {
      * Whether a write is certainly valid, judging only by the keys that it can affect. False means
      * that whole layers have to be checked.
      */
-    boolean acceptsByAffectedKeys(Write write) {
-      boolean[] accepted = {false};
-      if (write.isSmall()) {
-        Limit.attempt(
-            AFFECTED_STEPS_MAX,
-            () -> accepted[0] = write.byKey().filter(this::accepts).isPresent());
-      }
-      return accepted[0];
-    }
-
-    private boolean accepts(Map<Octets, Optional<StoredValue>> write) {
-      Optional<List<LayerIndex>> indexes =
-          viewer.cached(
-              layers,
-              layer -> !unread.contains(layer),
-              layer -> cache.indexAt(store, place, layer));
-      if (indexes.isEmpty()) {
+    boolean acceptsWithoutWholeLayers(Write write) {
+      Optional<SmallWrite> small =
+          write.isSmall()
+              ? quickly(() -> write.byKey().flatMap(this::withIndexes))
+              : Optional.empty();
+      if (small.isEmpty()) {
         return false;
       }
-      List<ApplicationRule> rules =
-          Stream.concat(versions.stream(), catalog.previous(profiles).stream())
-              .map(version -> ruleOf(declarationsOf(version), profiles))
-              .toList();
-      return indexes.get().stream().mapToLong(LayerIndex::storedBytes).sum() <= KeyState.BYTES_MAX
-          && new AffectedKeys(
-                  place, unread, indexes.get(), ranges -> KeyState.read(values, ranges).values())
-              .accept(write, store.revision() + 1, rules);
+      List<StoredSchema> all =
+          Stream.concat(versions.stream(), catalog.previous(profiles).stream()).toList();
+      if (holds(() -> acceptsAlone(small.get(), all, version -> Optional.empty()))) {
+        return true;
+      }
+      newest();
+      return holds(
+          () ->
+              acceptsAlone(small.get(), all, version -> Optional.of(declarationsOf(version)))
+                  || acceptsByAffectedKeys(small.get(), all));
+    }
+
+    private Optional<SmallWrite> withIndexes(Map<Octets, Optional<StoredValue>> write) {
+      return viewer
+          .cached(layers, layer -> !unread.contains(layer), ApplicationCheck.this::indexOf)
+          .filter(
+              all -> all.stream().mapToLong(LayerIndex::storedBytes).sum() <= KeyState.BYTES_MAX)
+          .map(indexes -> new SmallWrite(write, indexes));
+    }
+
+    private boolean acceptsAlone(
+        SmallWrite write,
+        List<StoredSchema> all,
+        Function<StoredSchema, Optional<Declarations>> parsed) {
+      List<Dependencies> dependencies = Lists.transform(write.indexes(), LayerIndex::dependencies);
+      for (Map.Entry<Octets, Optional<StoredValue>> one : write.values().entrySet()) {
+        Optional<String> key = one.getKey().text();
+        for (StoredSchema version : all) {
+          NameStems stems = version.about().orElseThrow().stems();
+          if (key.isEmpty()
+              || !ApplicationRule.acceptsAlone(
+                  place,
+                  key.get(),
+                  one.getValue(),
+                  dependencies,
+                  stems,
+                  () -> parsed.apply(version))) {
+            return false;
+          }
+        }
+      }
+      return true;
+    }
+
+    private boolean acceptsByAffectedKeys(SmallWrite write, List<StoredSchema> all) {
+      return new AffectedKeys(
+              place, unread, write.indexes(), ranges -> KeyState.read(values, ranges).values())
+          .accept(
+              write.values(),
+              store.revision() + 1,
+              all.stream().map(version -> ruleOf(declarationsOf(version), profiles)).toList());
     }
 
     /**

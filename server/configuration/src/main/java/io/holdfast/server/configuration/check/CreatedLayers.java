@@ -1,11 +1,11 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.configuration.model.CreationRecord;
+import io.holdfast.server.configuration.model.KeySearch;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.CreationRecord;
-import io.holdfast.server.member.usecase.KeySearch;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.RecordKeys;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
@@ -7,9 +7,10 @@ import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.member.usecase.EffectModel.Difference;
-import io.holdfast.server.member.usecase.EffectModel.NewValue;
-import io.holdfast.server.member.usecase.EffectModel.State;
+import io.holdfast.server.configuration.check.EffectModel.Difference;
+import io.holdfast.server.configuration.check.EffectModel.NewValue;
+import io.holdfast.server.configuration.check.EffectModel.State;
+import io.holdfast.server.configuration.check.application.Expansion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredDocument;
@@ -12,16 +12,16 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.model.InstanceReports;
+import io.holdfast.server.configuration.model.KeySearch;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.InstanceReports;
-import io.holdfast.server.member.usecase.KeySearch;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.schema.rule.Finding;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
@@ -136,7 +136,7 @@ public record DocumentCheck(FullCheck check) {
     return stored
         .document()
         .map(document -> StoredKey.Profiles.of(document.profile().stream().toList()))
-        .flatMap(profiles -> stored.read(0, profiles, List::of).problem());
+        .flatMap(profiles -> stored.read(0, profiles, List::of).problem().or(stored::problemAsNew));
   }
 
   /** An application whose framework is not known gets the benefit of the doubt. */

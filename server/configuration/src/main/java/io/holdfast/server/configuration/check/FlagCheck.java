@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import com.google.common.primitives.Bytes;
 import io.holdfast.formats.flags.FlagDocument;
@@ -12,11 +12,11 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.configuration.check.application.Declarations;
+import io.holdfast.server.configuration.check.application.FlagValues;
+import io.holdfast.server.configuration.check.rule.Finding;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.Declarations;
-import io.holdfast.server.schema.application.FlagValues;
-import io.holdfast.server.schema.rule.Finding;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

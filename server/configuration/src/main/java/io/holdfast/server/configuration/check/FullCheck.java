@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.KnownDialect;
@@ -10,19 +10,18 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.configuration.check.application.PropertyTable;
+import io.holdfast.server.configuration.check.application.TemporaryProperties;
+import io.holdfast.server.configuration.check.json.JsonSchemaRule;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.NamedLayers;
+import io.holdfast.server.configuration.model.PendingRestore;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.NamedLayers;
-import io.holdfast.server.member.usecase.PendingRestores;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.schema.application.PropertyTable;
-import io.holdfast.server.schema.application.TemporaryProperties;
-import io.holdfast.server.schema.json.JsonSchemaRule;
-import io.holdfast.server.schema.rule.Finding;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -35,6 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -243,13 +243,11 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
     if (mode == Mode.OFF || write.deletesAll(Catalog.keysOf(target))) {
       return List.of();
     }
-    Optional<String> sharedLayer =
-        ApplicationKeys.ofTarget(target)
-            .filter(place -> write.under(place.ownPrefixes()).isEmpty())
-            .map(place -> sharedLayerOf(place, write));
+    Optional<ApplicationKeys> reader =
+        ApplicationKeys.ofTarget(target).filter(place -> !write.touches(place.ownPrefixes()));
     List<Finding> findings = new ArrayList<>();
     Limit.attempt(
-            sharedLayer.isPresent() ? SHARED_STEPS_MAX : TARGET_STEPS_MAX,
+            reader.isPresent() ? SHARED_STEPS_MAX : TARGET_STEPS_MAX,
             () -> {
               Catalog catalog = catalog(target);
               catalog
@@ -263,7 +261,7 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
                       place ->
                           findings.addAll(
                               application(catalog, place)
-                                  .of(write, sharedLayer.isPresent(), allWarnings)));
+                                  .of(write, reader.isPresent(), allWarnings)));
               catalog
                   .json()
                   .filter(json -> !write.deletes(json.name()))
@@ -271,12 +269,14 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
             })
         .ifPresent(
             tooLarge -> {
-              if (sharedLayer.isPresent()) {
+              if (reader.isPresent()) {
                 viewer.skip(target);
               } else {
                 findings.add(Finding.violation(target, "", tooLarge));
               }
             });
+    Optional<String> sharedLayer =
+        reader.filter(any -> !findings.isEmpty()).map(place -> sharedLayerOf(place, write));
     return findings.stream().map(finding -> new Result(finding, mode, sharedLayer)).toList();
   }
 
@@ -287,9 +287,7 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
    */
   private String sharedLayerOf(ApplicationKeys place, SortedWrite write) {
     List<ApplicationKeys> written =
-        resolve(place).owners().stream()
-            .filter(one -> !write.under(one.ownPrefixes()).isEmpty())
-            .toList();
+        resolve(place).owners().stream().filter(one -> write.touches(one.ownPrefixes())).toList();
     return (written.size() == 1 ? written.get(0) : place.shared()).target();
   }
 
@@ -414,15 +412,18 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
       List<String> active,
       Optional<Dialect> assumed,
       boolean maskEncrypted,
-      boolean expand) {
+      boolean expand,
+      Function<List<String>, Map<Octets, Optional<StoredValue>>> assumedWrites) {
     Catalog catalog = catalog(place.target());
     Optional<Dialect> dialect =
         new KnownApplications(this).dialectOf(place, catalog, assumed, Map.of()).effective();
     List<String> profiles = dialect.orElse(Dialect.SMALLRYE).inEffect(active);
     List<KeyRange> readable =
         place.layers(profiles).stream().map(KeyRange::prefix).filter(viewer::mayRead).toList();
+    Application stored = model(place, KeyState.read(store, readable).values(), maskEncrypted);
+    Map<Octets, Optional<StoredValue>> writes = assumedWrites.apply(place.layers(profiles));
     return PropertyTable.of(
-        model(place, KeyState.read(store, readable).values(), maskEncrypted)
+        (writes.isEmpty() ? stored : stored.with(writes))
             .readAs(dialect.orElse(Dialect.SMALLRYE), true),
         profiles,
         catalog.versions().stream()
@@ -440,11 +441,8 @@ public record FullCheck(StoreView store, SchemaCache cache, Viewer viewer) {
    * that will change when it is undone at its deadline.
    */
   public List<TemporaryProperties> temporary(
-      ApplicationKeys place,
-      List<String> active,
-      PropertyTable table,
-      List<DraftService.PendingRestore> all) {
-    List<DraftService.PendingRestore> own =
+      ApplicationKeys place, List<String> active, PropertyTable table, List<PendingRestore> all) {
+    List<PendingRestore> own =
         all.stream()
             .filter(one -> one.layers().stream().anyMatch(table.layers()::contains))
             .toList();

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileNames;
@@ -6,7 +6,7 @@ import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.schema.application.SecretRule;
+import io.holdfast.server.configuration.check.application.SecretRule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
@@ -79,6 +79,10 @@ final class KeyState {
     store.forEachChanged(
         range, revision, key -> ranges.addAll(rangesOf(Octets.of(Write.ownerOf(key).start()))));
     return read(store, ranges);
+  }
+
+  boolean isEmpty() {
+    return versions.isEmpty();
   }
 
   private static List<KeyRange> rangesOf(Octets key) {

@@ -1,13 +1,13 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.undo.UndoEntry;
@@ -62,7 +62,8 @@ public final class LayerList {
   private final UndoTable history;
   private final ApplicationDirectory known;
 
-  LayerList(MemberContext member, StoreView store, Caller caller, ApplicationDirectory known) {
+  public LayerList(
+      MemberContext member, StoreView store, Caller caller, ApplicationDirectory known) {
     this.known = known;
     this.member = member;
     this.store = store;
@@ -92,7 +93,7 @@ public final class LayerList {
       Optional<List<ApplicationKeys>> read =
           application.map(name -> known.resolve(new ApplicationKeys(one, name)).owners());
       withKeys.addAll(stored);
-      Stream.concat(stored.stream(), recordedLayers(one))
+      Stream.concat(stored.stream(), emptiedLayers(one, withKeys))
           .flatMap(
               name -> Layer.of(name, one).filter(layer -> layer.prefix().equals(name)).stream())
           .filter(layer -> read.map(owners -> owners.contains(layer.owner())).orElse(true))
@@ -119,8 +120,9 @@ public final class LayerList {
     return new LayerPage(store.revision(), layers, null);
   }
 
-  private Stream<String> recordedLayers(String root) {
+  private Stream<String> emptiedLayers(String root, Set<String> withKeys) {
     return history.layersUnder(Key.of(root)).stream()
+        .filter(layer -> !withKeys.contains(layer.toString()))
         .filter(layer -> viewer.mayRead(KeyRange.prefix(layer.bytes())))
         .filter(layer -> history.newestEntry(layer).isPresent())
         .map(Key::toString);

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.ApplicationSchema;
@@ -7,8 +7,10 @@ import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.application.Declarations;
-import io.holdfast.server.schema.json.JsonSchemaRule;
+import io.holdfast.server.configuration.check.application.Declarations;
+import io.holdfast.server.configuration.check.application.NameStems;
+import io.holdfast.server.configuration.check.application.SecretNames;
+import io.holdfast.server.configuration.check.json.JsonSchemaRule;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -66,9 +68,18 @@ record ParsedSchema(
                 .map(one -> one.withRuntime(deduplicate.apply(one.runtime())))
                 .orElseThrow(
                     () -> new IllegalArgumentException("it is not an application's schema"));
-        StoredSchema.About whose = about(name, schema);
+        ApplicationKeys place = placeOf(name, schema);
         declarations = Optional.of(Declarations.of(schema));
-        about = Optional.of(whose);
+        about =
+            Optional.of(
+                new StoredSchema.About(
+                    place,
+                    schema.version(),
+                    schema.profiles(),
+                    schema.runtimeProfiles(),
+                    schema.dialect(),
+                    NameStems.of(declarations.get()),
+                    SecretNames.hasAny(schema)));
       }
     } catch (IllegalArgumentException invalid) {
       problem = Optional.of(invalid.getMessage());
@@ -80,7 +91,7 @@ record ParsedSchema(
         WorkMeter.heldBytes() - before);
   }
 
-  private static StoredSchema.About about(SchemaKey name, ApplicationSchema schema) {
+  private static ApplicationKeys placeOf(SchemaKey name, ApplicationSchema schema) {
     String application = schema.application();
     if (application.contains("/")) {
       throw new IllegalArgumentException("the name of an application cannot contain a slash");
@@ -88,18 +99,15 @@ record ParsedSchema(
     if (Math.max(schema.profiles().size(), schema.runtimeProfiles().size()) > PROFILES_MAX) {
       throw new IllegalArgumentException("it has more than 100 active profiles");
     }
-    ApplicationKeys place =
-        ApplicationKeys.ofTarget(name.target())
-            .filter(one -> one.application().equals(application))
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "it describes the application "
-                            + application
-                            + ", so set it for a folder such as config/"
-                            + application
-                            + "/"));
-    return new StoredSchema.About(
-        place, schema.version(), schema.profiles(), schema.runtimeProfiles(), schema.dialect());
+    return ApplicationKeys.ofTarget(name.target())
+        .filter(one -> one.application().equals(application))
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "it describes the application "
+                        + application
+                        + ", so set it for a folder such as config/"
+                        + application
+                        + "/"));
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.grpc;
+package io.holdfast.server.configuration.check;
 
 import com.google.common.collect.Lists;
 import io.grpc.Status;
@@ -11,12 +11,13 @@ import io.holdfast.api.holdfastpb.PlannedValue;
 import io.holdfast.api.holdfastpb.ProfilePlan;
 import io.holdfast.api.holdfastpb.PropertyChange;
 import io.holdfast.formats.flags.FlagChange;
+import io.holdfast.formats.flags.FlagDocument;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.ProfileLayers;
+import io.holdfast.server.configuration.model.Plan;
+import io.holdfast.server.grpc.Failures;
 import io.holdfast.server.input.CommaList;
-import io.holdfast.server.service.Plan;
-import io.holdfast.server.service.PlanService;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  */
 public final class PlanMessages {
   private static final int PROFILES_MAX = 16;
+  private static final int DEFINITIONS_CHARS_MAX = 16 << 10;
 
   private PlanMessages() {}
 
@@ -121,7 +123,26 @@ public final class PlanMessages {
     change.before().map(PlanMessages::value).ifPresent(message::setBefore);
     change.after().map(PlanMessages::value).ifPresent(message::setAfter);
     change.flags().map(PlanMessages::flags).ifPresent(message::setFlags);
+    if (omitsDefinitions(change)) {
+      change.before().ifPresent(any -> message.getBeforeBuilder().clearValue());
+      change.after().ifPresent(any -> message.getAfterBuilder().clearValue());
+    }
     return message.build();
+  }
+
+  /**
+   * Whether a change of large feature flag definitions has only the flags that differ. The texts
+   * stay where clients need them: to mask a secret or an expanded reference elsewhere, and to tell
+   * apart the definitions that one document has for several profiles.
+   */
+  private static boolean omitsDefinitions(Plan.Change change) {
+    List<Plan.Value> sides =
+        Stream.concat(change.before().stream(), change.after().stream()).toList();
+    return change.flags().isPresent()
+        && !change.secret()
+        && sides.stream()
+            .allMatch(one -> one.expanded().isEmpty() && one.key().endsWith(FlagDocument.PROPERTY))
+        && sides.stream().anyMatch(one -> one.value().orElse("").length() > DEFINITIONS_CHARS_MAX);
   }
 
   private static FlagChanges flags(List<FlagChange> changes) {

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
@@ -8,13 +8,14 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.check.PlanService.Options;
+import io.holdfast.server.configuration.check.application.Comparison;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.Plan;
+import io.holdfast.server.configuration.model.RunningProfiles;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.Comparison;
-import io.holdfast.server.schema.rule.Finding;
-import io.holdfast.server.service.Plan;
-import io.holdfast.server.service.PlanService.Options;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -69,6 +69,7 @@ public final class Planner {
   private long readBytes;
   private boolean oversized;
   private boolean schemaFree;
+  private boolean past;
 
   public Planner(FullCheck check, Options options) {
     this.check = check;
@@ -117,6 +118,7 @@ public final class Planner {
       ApplicationKeys place,
       SortedMap<Octets, StoredValue> before,
       SortedMap<Octets, StoredValue> after) {
+    past = true;
     add(
         place,
         () -> {
@@ -129,7 +131,6 @@ public final class Planner {
           Application earlier = check.model(place, readable(place, before), true);
           Application next = earlier.withValues(readable(place, after));
           Set<Octets> changed = KeyState.differences(earlier.values(), next.values());
-          noteOverrides(List.of(earlier, next), key -> changed.contains(Octets.utf8(key)));
           return compare(earlier, next, changed);
         });
     return page(Optional.empty());
@@ -142,8 +143,8 @@ public final class Planner {
   }
 
   /**
-   * Describes the properties for which a Spring Cloud Config client can get a shared layer's value
-   * that the Holdfast libraries override. Only keys that the caller may read are used.
+   * Describes the values that a list of shared layers changes for a Config Server client that asks
+   * for those layers by name. Only keys that the caller may read are used.
    */
   public List<String> sharedOverrides(ApplicationKeys place) {
     List<String> lines = new ArrayList<>();
@@ -151,8 +152,7 @@ public final class Planner {
             APPLICATION_STEPS_MAX,
             () -> {
               Application stored = check.model(place, read(place), true);
-              lines.addAll(
-                  SharedOverrides.find(stored.readAs(dialectOf(stored), true), any -> true));
+              lines.addAll(SharedOverrides.find(stored.readAs(dialectOf(stored), true)));
             })
         .ifPresent(tooLarge -> lines.add("possibly; the layers were not compared: " + tooLarge));
     return lines;
@@ -324,14 +324,6 @@ public final class Planner {
               + (users == 1 ? "1 application" : users + " applications")
               + " that you may not read");
     }
-    long instances = directory.unlistedInstances(layer);
-    if (instances > 0) {
-      note(
-          layer.target()
-              + " is also read by "
-              + (instances == 1 ? "1 running instance" : instances + " running instances")
-              + " of applications that do not have it in their lists; their schemas do not check it");
-    }
   }
 
   /**
@@ -378,14 +370,7 @@ public final class Planner {
     Application written = stored.with(changes);
     Plan.Application plan =
         compare(stored, written, KeyState.differences(before, written.values()));
-    // Warn if running instances read other shared layers than those that are stored for their
-    // application. Also do so for a plan without writes: clients request such an empty plan just to
-    // get an application's warnings.
-    if (!place.uses().isEmpty() || writes.isEmpty()) {
-      directory.otherLayers(place).forEach(this::note);
-    }
-    noteOverrides(
-        List.of(stored, written), key -> writes.isEmpty() || changes.containsKey(Octets.utf8(key)));
+
     boolean unused =
         viewer.mayRead(KeyRange.prefix(place.target()))
             && before.keySet().stream().noneMatch(key -> place.isOwn(key.toString()));
@@ -397,27 +382,6 @@ public final class Planner {
         plan.problems());
   }
 
-  /**
-   * Adds a note for each property for which a Spring Cloud Config client can get another value than
-   * the plan shows. An application with a schema or with instance reports is skipped, because it
-   * uses a Holdfast library.
-   */
-  private void noteOverrides(List<Application> states, Predicate<String> keys) {
-    ApplicationKeys place = states.get(0).place();
-    if (place.uses().isEmpty()
-        || !check.catalog(place.target()).versions().isEmpty()
-        || !directory.reports().profiles(place).isEmpty()) {
-      return;
-    }
-    for (Application state : states) {
-      for (String one : SharedOverrides.find(state.readAs(dialectOf(state), true), keys)) {
-        note(
-            "a Config Server client of %s can get the shared value of %s"
-                .formatted(place.application(), one));
-      }
-    }
-  }
-
   private Plan.Application compare(Application before, Application after, Set<Octets> changed) {
     ApplicationKeys place = after.place();
     Catalog catalog = check.catalog(place.target());
@@ -425,7 +389,8 @@ public final class Planner {
     if (viewer.mayRead(KeyRange.prefix(place.target()))) {
       catalog.versions().forEach(version -> profiles.addAll(version.profileLists()));
     }
-    profiles.addAll(directory.reports().profiles(place));
+    RunningProfiles running = directory.reports().running(place);
+    profiles.addAll(running.lists());
 
     Dialect dialect = dialectOf(after);
     Comparison comparison =
@@ -433,7 +398,9 @@ public final class Planner {
             before.readAs(dialect, true),
             after.readAs(dialect, true),
             changed,
-            check.application(catalog, place)::declarationsUnder);
+            check.application(catalog, place)::declarationsUnder,
+            running,
+            !past);
     Plan.Application plan = comparison.run(profiles, options.reveal(), this::note);
     comparison.secretKeys().forEach(secretKeys::add);
     place.owners().forEach(unexamined::remove);

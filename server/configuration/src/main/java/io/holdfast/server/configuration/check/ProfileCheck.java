@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileNames;
@@ -15,17 +15,17 @@ import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.WriteCost;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.CreationRecord;
+import io.holdfast.server.configuration.model.DeclaredProfiles;
+import io.holdfast.server.configuration.model.KeySearch;
 import io.holdfast.server.input.Webhook;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.ClientWork;
+import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
-import io.holdfast.server.member.usecase.CreationRecord;
-import io.holdfast.server.member.usecase.DeclaredProfiles;
-import io.holdfast.server.member.usecase.KeySearch;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Response;
@@ -45,7 +45,9 @@ import java.util.stream.Collectors;
  * Refuses a key, an approval rule or a webhook that names a profile outside the {@link
  * DeclaredProfiles}. Deletes are not checked. Thread-safe.
  */
-record ProfileCheck(FeatureContext context) implements WriteCheck {
+public record ProfileCheck(
+    MemberContext member, ClientWork work, ApplicationDirectory.Source directories)
+    implements WriteCheck {
   @Override
   public CompletionStage<Response<CommandResult>> check(WriteRequest request, Next next) {
     // The urgent writes of the store complete or undo a change that has passed this check.
@@ -55,12 +57,10 @@ record ProfileCheck(FeatureContext context) implements WriteCheck {
     }
     List<Command.Put> puts = Write.allPuts(write);
     if (puts.stream().noneMatch(ProfileCheck::mayNameProfile)
-        || PinnedView.retrying(
-            () -> new Lookups(PinnedView.of(context.member().store())).accept(puts))) {
+        || PinnedView.retrying(() -> new Lookups(PinnedView.of(member.store())).accept(puts))) {
       return next.proceed(request);
     }
     Caller viewer = request.requester().viewer();
-    ClientWork work = context.replica().clientWork();
     return work.admit(
             viewer,
             WriteCost.requestBytes(write),
@@ -123,7 +123,8 @@ record ProfileCheck(FeatureContext context) implements WriteCheck {
 
   private WriteRequest checked(WriteRequest request, StoreView stored, List<Command.Put> puts) {
     StoreView store = request.preview().map(preview -> preview.over(stored)).orElse(stored);
-    DeclaredProfiles declared = context.declaredProfiles(store, request.requester().viewer());
+    DeclaredProfiles declared =
+        new DeclaredProfiles(member, directories, store, request.requester().viewer());
     Lookups lookups = new Lookups(store);
     Set<Key> written = puts.stream().map(Command.Put::key).collect(Collectors.toSet());
     Map<ApplicationKeys, Set<String>> named = new LinkedHashMap<>();

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import com.google.common.collect.Iterables;
 import io.holdfast.formats.keys.StoredValue;
@@ -6,12 +6,12 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.check.application.ApplicationRule;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.ApplicationRule;
-import io.holdfast.server.schema.application.Declarations;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -51,8 +51,9 @@ public record QuickCheck(SchemaCache cache, Viewer viewer) {
   private boolean accepts(Octets name, Optional<StoredValue> value) {
     byte[] key = name.toByteArray();
     Optional<String> text = name.text();
-    for (String target : cache.index().targetsOf(Stream.of(KeyRange.single(key)))) {
-      WorkMeter.spend(STEPS_PER_TARGET);
+    Set<String> targets = cache.index().targetsOf(Stream.of(KeyRange.single(key)));
+    WorkMeter.spend(STEPS_PER_TARGET * targets.size());
+    for (String target : targets) {
       Optional<Catalog> catalog = cache.catalogIfCurrent(target);
       if (text.isEmpty()
           || catalog.isEmpty()
@@ -112,11 +113,14 @@ public record QuickCheck(SchemaCache cache, Viewer viewer) {
       for (StoredSchema version :
           Iterables.concat(
               environment.getValue(), catalog.previous(environment.getKey()).stream().toList())) {
-        Optional<Declarations> declared = parsed(version).flatMap(ParsedSchema::declarations);
         if (known.isEmpty()
-            || declared.isEmpty()
-            || !new ApplicationRule(place, declared.get(), environment.getKey(), List.of())
-                .acceptsAlone(key, value, known.get())) {
+            || !ApplicationRule.acceptsAlone(
+                place,
+                key,
+                value,
+                known.get(),
+                version.about().orElseThrow().stems(),
+                () -> parsed(version).flatMap(ParsedSchema::declarations))) {
           return false;
         }
       }

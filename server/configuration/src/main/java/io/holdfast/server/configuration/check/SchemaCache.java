@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
@@ -11,13 +11,13 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.check.application.Declarations;
+import io.holdfast.server.configuration.check.application.LayerIndex;
+import io.holdfast.server.configuration.check.application.SecretNames;
+import io.holdfast.server.configuration.check.application.SecretRule;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.Declarations;
-import io.holdfast.server.schema.application.LayerIndex;
-import io.holdfast.server.schema.application.SecretNames;
-import io.holdfast.server.schema.application.SecretRule;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -62,8 +62,8 @@ public final class SchemaCache {
     catalogs = cache(bytesMax / 16 * 3);
     secrets = cache(bytesMax / 16);
     sections = new SharedSections(bytesMax / 16);
-    schemas = cache(bytesMax / 8 * 5);
-    layers = cache(bytesMax / 16);
+    schemas = cache(bytesMax / 16 * 9);
+    layers = cache(bytesMax / 8);
   }
 
   private static <T> Cache<String, Cached<T>> cache(long bytesMax) {
@@ -258,7 +258,9 @@ public final class SchemaCache {
                   .filter(place -> place.root().equals(root))
                   .isPresent();
           if (underRoot && name.kind() == SchemaKey.Kind.APPLICATION) {
-            parsed(store, name, revision).declarations().ifPresent(names::addFrom);
+            if (mayHaveSecretNames(name, revision)) {
+              parsed(store, name, revision).declarations().ifPresent(names::addFrom);
+            }
           } else if (underRoot && name.kind() == SchemaKey.Kind.SECRET && ofTeams.add(name.id())) {
             WorkMeter.hold(TeamSecrets.heapBytes(name.id()));
           }
@@ -273,6 +275,16 @@ public final class SchemaCache {
     long bytes = names.heapBytes() + ofTeams.stream().mapToLong(TeamSecrets::heapBytes).sum();
     secrets.put(root, new Cached<>(all, store.revision(), bytes));
     return all;
+  }
+
+  /** Returns false only if a cached catalog says so of this very revision of a schema. */
+  private boolean mayHaveSecretNames(SchemaKey name, long revision) {
+    return Optional.ofNullable(catalogs.getIfPresent(name.target()))
+        .flatMap(one -> one.value.find(name))
+        .filter(known -> known.modRevision() == revision)
+        .flatMap(StoredSchema::about)
+        .map(StoredSchema.About::hasSecretNames)
+        .orElse(true);
   }
 
   /** Caches the index of a whole layer. */
@@ -292,7 +304,9 @@ public final class SchemaCache {
     }
     if (known.revision < store.revision()) {
       KeyState changed = KeyState.readChanged(store, KeyRange.prefix(layer), known.revision);
-      known.value.add(new Application(place, changed.values()), changed.bytesUnder(layer));
+      if (!changed.isEmpty()) {
+        known.value.add(new Application(place, changed.values()), changed.bytesUnder(layer));
+      }
       learn(layer, store.revision(), known.value);
     }
     return Optional.of(known.value);

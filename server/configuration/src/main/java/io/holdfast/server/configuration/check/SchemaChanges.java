@@ -1,16 +1,16 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.configuration.check.rule.Finding;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.schema.rule.Finding;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
@@ -61,8 +61,7 @@ final class SchemaChanges {
     for (KeyRange deleted : write.deletes()) {
       if (Catalog.KEYS.containsAll(deleted)) {
         // Deleting a schema requires permission on its profiles only if the schema is in effect.
-        // Earlier client libraries delete the outdated schemas of all profiles, including those
-        // that their user may not read, and that must keep working.
+        // An outdated one protects nothing, so any instance may delete it.
         Catalog.forEachName(
             check.store(),
             deleted,

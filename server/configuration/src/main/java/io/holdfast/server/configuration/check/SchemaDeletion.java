@@ -1,15 +1,15 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.ApplicationStep;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
+import io.holdfast.server.configuration.extension.ApplicationStep;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.KeyValueService;
 import java.util.List;
 
 /** Deletes the schemas and the declared secrets of a deleted application. */
-record SchemaDeletion(KeyValueService keys) implements ApplicationDeletion.Part {
+public record SchemaDeletion(KeyValueService keys) implements ApplicationDeletion.Part {
   @Override
   public void addTo(ApplicationDeletion deletion) {
     ApplicationKeys application = deletion.application();

@@ -1,12 +1,12 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
-import io.holdfast.server.schema.application.Declarations;
-import io.holdfast.server.schema.rule.Finding;
+import io.holdfast.server.configuration.check.application.Declarations;
+import io.holdfast.server.configuration.check.rule.Finding;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
@@ -7,8 +7,8 @@ import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.PrefixIndex;
 import io.holdfast.server.reserved.CompanionKey;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import com.google.common.collect.Maps;
 import io.holdfast.formats.keys.Secrets;
@@ -9,10 +9,10 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.check.application.SecretRule;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.application.SecretRule;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.layers.Application;
@@ -9,26 +9,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /**
- * Finds the properties for which a Spring Cloud Config client can get a different value than the
- * Holdfast libraries, because it ranks a shared layer higher.
+ * Finds the values that change for a Config Server client when its application gets a list of
+ * shared layers, which replaces Config Server's order with that of the libraries.
  *
- * <p>In Config Server's protocol, any layer with a profile wins over any layer without one, so
- * {@code config/kafka,prod/} wins over the application's own {@code config/orders/}. If both layers
- * or neither have a profile, the name that the client lists later wins, which can also be the
- * shared layer.
+ * <p>In Config Server's order, any layer with a profile wins over any layer without one, so {@code
+ * config/kafka,prod/} wins over the application's own {@code config/orders/}. If both layers or
+ * neither have a profile, the name that the client lists later wins, which can also be the shared
+ * layer.
  */
 final class SharedOverrides {
   private SharedOverrides() {}
 
   /**
-   * Returns one line for each property that a Config Server client may resolve differently. A line
-   * names the winning and the overridden layer, as in {@code acks (config/orders/ over
-   * config/kafka,prod/)}, and contains no values.
+   * Returns one line for each such property. A line names the two layers, as in {@code acks
+   * (config/kafka,prod/ -> config/orders/)}, and contains no values.
    */
-  static List<String> find(Application application, Predicate<String> keys) {
+  static List<String> find(Application application) {
     Set<List<String>> profiles = new LinkedHashSet<>(List.of(List.of()));
     profiles.addAll(application.profiles(any -> true));
     Set<String> lines = new TreeSet<>();
@@ -38,13 +36,11 @@ final class SharedOverrides {
         String losing = config.layers().get(hidden.rank().layer());
         config
             .listed(hidden.name())
-            .filter(
-                winner -> keys.test(hidden.property().key()) || keys.test(winner.property().key()))
             .filter(winner -> !winner.property().value().equals(hidden.property().value()))
             .map(winner -> config.layers().get(winner.rank().layer()))
             .filter(winning -> canRankOtherwise(application.place(), winning, losing))
             .ifPresent(
-                winning -> lines.add("%s (%s over %s)".formatted(hidden.name(), winning, losing)));
+                winning -> lines.add("%s (%s -> %s)".formatted(hidden.name(), losing, winning)));
       }
     }
     return List.copyOf(lines);

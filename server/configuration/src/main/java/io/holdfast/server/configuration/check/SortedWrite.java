@@ -1,5 +1,6 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
+import com.google.common.collect.Iterables;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
@@ -45,6 +46,25 @@ final class SortedWrite {
     }
     WorkMeter.spend(KEY_BYTES * (part.puts().size() + part.deletes().size()));
     return part;
+  }
+
+  /** Whether a part of the write is under some prefixes. */
+  boolean touches(List<String> prefixes) {
+    for (String prefix : prefixes) {
+      KeyRange range = KeyRange.prefix(prefix);
+      WorkMeter.spend(KEY_BYTES * (1 + deletedRanges.size()));
+      if (hasKeyIn(puts, range)
+          || hasKeyIn(deletedKeys, range)
+          || Iterables.any(deletedRanges, range::overlaps)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasKeyIn(NavigableMap<byte[], ?> keys, KeyRange range) {
+    byte[] first = keys.ceilingKey(range.start());
+    return first != null && range.contains(first);
   }
 
   boolean deletes(SchemaKey name) {

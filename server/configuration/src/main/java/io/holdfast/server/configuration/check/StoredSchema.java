@@ -1,13 +1,16 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.ProfileLayers;
+import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.SchemaJson;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.FileText;
 import io.holdfast.formats.text.InvalidFileException;
+import io.holdfast.formats.text.Warnings;
+import io.holdfast.server.configuration.check.application.NameStems;
 import io.holdfast.server.error.StoreException;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +31,18 @@ public record StoredSchema(
     Optional<About> about,
     Optional<String> problem,
     boolean isActive) {
-  /** The application, version, profiles and dialect of an application schema. */
+  /**
+   * The application, version, profiles and dialect of an application schema, and its names in
+   * brief.
+   */
   public record About(
       ApplicationKeys place,
       String version,
       List<String> profiles,
       List<String> runtimeProfiles,
-      Dialect dialect) {}
+      Dialect dialect,
+      NameStems stems,
+      boolean hasSecretNames) {}
 
   /**
    * Returns the key under which to store a schema for the key or prefix {@code target}. The
@@ -49,6 +57,8 @@ public record StoredSchema(
       String text = FileText.detect(value, false).text();
       boolean marked = text.contains('"' + SchemaJson.FORMAT_FIELD + '"');
       schema = marked ? SchemaJson.read(text) : Optional.empty();
+      // SchemaJson also reads stored schemas that are valid only as YAML.
+      schema.ifPresent(any -> Syntax.JSON.trees(text, true, new Warnings()));
     } catch (InvalidFileException invalid) {
       throw SchemaChanges.invalid(invalid.getMessage());
     }

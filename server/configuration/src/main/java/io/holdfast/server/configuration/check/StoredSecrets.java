@@ -1,4 +1,4 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
@@ -9,16 +9,16 @@ import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.check.SecretReferences.Reference;
+import io.holdfast.server.configuration.check.application.SecretRule;
+import io.holdfast.server.configuration.model.KeySearch;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.KeySearch;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.RecordKeys;
-import io.holdfast.server.schema.SecretReferences.Reference;
-import io.holdfast.server.schema.application.SecretRule;
 import io.holdfast.server.service.Secrecy;
 import io.holdfast.server.service.SecretService;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import java.util.function.Function;
  * Implements {@link SecretService}, which classifies secrets for other features and the REST API.
  * Thread-safe.
  */
-record StoredSecrets(MemberContext member, SchemaCache cache) implements SecretService {
+public record StoredSecrets(MemberContext member, SchemaCache cache) implements SecretService {
   /**
    * The prefix under which the values of drafts and uploads are stored. These keys do not show the
    * property names, so all their values count as secrets.

@@ -1,11 +1,11 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.keys.SecretLines;
 import io.holdfast.formats.keys.SecretLines.Span;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.application.SecretRule;
+import io.holdfast.server.configuration.check.application.SecretRule;
 import io.holdfast.server.service.Secrecy;
 import java.util.ArrayDeque;
 import java.util.Deque;

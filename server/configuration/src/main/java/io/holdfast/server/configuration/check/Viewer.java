@@ -1,16 +1,16 @@
-package io.holdfast.server.schema;
+package io.holdfast.server.configuration.check;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
 import io.holdfast.server.member.replica.AssumedWrites;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
-import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

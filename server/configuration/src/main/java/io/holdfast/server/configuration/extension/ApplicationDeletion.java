@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.extension;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.WorkMeter;

@@ -1,16 +1,14 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.extension;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
-import io.holdfast.server.error.Causes;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.Requester;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -30,12 +28,7 @@ public interface ApplicationStep {
     return who ->
         run(who)
             .<Object>thenApply(result -> result)
-            .exceptionallyCompose(
-                failure ->
-                    Causes.unwrap(failure) instanceof StoreException refusal
-                            && refusal.error() == error
-                        ? CompletableFuture.completedStage(null)
-                        : CompletableFuture.failedStage(failure));
+            .exceptionallyCompose(StoreErrors.replacing(error, null));
   }
 
   /** Returns an operation that runs a transaction through all write checks. */

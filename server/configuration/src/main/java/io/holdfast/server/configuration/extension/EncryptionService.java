@@ -1,4 +1,4 @@
-package io.holdfast.server.service;
+package io.holdfast.server.configuration.extension;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.auth.Caller;

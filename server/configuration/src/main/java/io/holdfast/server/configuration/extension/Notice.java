@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.extension;
 
 import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.PropertyName;
@@ -6,6 +6,7 @@ import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.configuration.model.SkippedApproval;
 import io.holdfast.server.member.replica.PinnedView;
 import java.util.Collection;
 import java.util.List;
@@ -62,33 +63,6 @@ public record Notice(
     UNKNOWN
   }
 
-  public Notice(
-      String event,
-      ApplicationKeys application,
-      List<String> layers,
-      String draft,
-      String author,
-      Collection<String> properties,
-      String reason,
-      String detail,
-      long timeMillis,
-      String page) {
-    this(
-        event,
-        application,
-        layers,
-        draft,
-        author,
-        properties,
-        reason,
-        detail,
-        timeMillis,
-        page,
-        "",
-        Optional.empty(),
-        Restarts.NONE);
-  }
-
   /**
    * The extension with which a feature reports its events to webhooks. It must derive them from the
    * replicated state alone.
@@ -106,6 +80,12 @@ public record Notice(
         long fromRevision,
         Optional<ApplicationKeys> audience,
         Consumer<Candidate> found);
+
+    /**
+     * Returns the owners of the layers that the writes since {@code fromRevision} concern. {@link
+     * #scan} must find nothing for an application that has read none of their layers.
+     */
+    Set<ApplicationKeys> ownersSince(PinnedView view, long fromRevision);
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.api.holdfastpb.ActivityEntry;
 import io.holdfast.api.holdfastpb.ActivityRollout;
@@ -8,10 +8,18 @@ import io.holdfast.api.holdfastpb.ApplicationPlan;
 import io.holdfast.api.holdfastpb.HistoryEntry;
 import io.holdfast.api.holdfastpb.ProfilePlan;
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.history.Listing.Change;
-import io.holdfast.server.member.usecase.RolloutActivity;
-import io.holdfast.server.member.usecase.RolloutActivity.Progress;
-import io.holdfast.server.member.usecase.SkippedApproval;
+import io.holdfast.server.configuration.change.Deadline;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.Timeline;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity;
+import io.holdfast.server.configuration.change.usecase.Status;
+import io.holdfast.server.configuration.change.usecase.Uptake;
+import io.holdfast.server.configuration.history.Listing.Change;
+import io.holdfast.server.configuration.model.Lifecycle;
+import io.holdfast.server.configuration.model.NamedLayers;
+import io.holdfast.server.configuration.model.SkippedApproval;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -47,8 +55,9 @@ record ActivityEntries(
         .toList();
   }
 
-  private static boolean hasPublished(RolloutActivity.Entry rollout) {
-    return rollout.progress() == Progress.COMPLETED && !rollout.restartOnly();
+  private static boolean hasPublished(RolloutActivity.Entry entry) {
+    Rollout rollout = entry.status().rollout();
+    return rollout.state() == Rollout.State.COMPLETED && rollout.draft().purpose().changesValues();
   }
 
   private ActivityEntry.Builder ofChange(Change known) {
@@ -58,7 +67,7 @@ record ActivityEntries(
             .setDetails(known.entry().toBuilder().setChanges(firstChanges(all)))
             .setOmittedChanges(Math.max(0, all.getChangesCount() - CHANGES_MAX))
             .setUndo(undoOf(known));
-    SkippedApproval.in(known.write().annotation()).ifPresent(skipped -> mark(entry, skipped));
+    SkippedApproval.in(known.write()).ifPresent(skipped -> mark(entry, skipped));
     return entry;
   }
 
@@ -73,40 +82,71 @@ record ActivityEntries(
     return first.build();
   }
 
-  private ActivityEntry.Builder ofRollout(RolloutActivity.Entry rollout) {
+  private ActivityEntry.Builder ofRollout(RolloutActivity.Entry listed) {
+    Status status = listed.status();
+    Rollout rollout = status.rollout();
+    Event cause = causeOfState(rollout);
     ActivityEntry.Builder entry =
         change
-            .filter(any -> hasPublished(rollout))
+            .filter(any -> hasPublished(listed))
             .map(this::ofChange)
-            .orElseGet(() -> ActivityEntry.newBuilder().setDetails(detailsOf(rollout)));
-    if (RolloutActivity.isByDeadline(rollout.origin())) {
-      entry.getDetailsBuilder().clearUser();
+            .orElseGet(() -> ActivityEntry.newBuilder().setDetails(detailsOf(listed)));
+    entry.getDetailsBuilder().setUser(cause.user());
+    if (!rollout.is(Purpose.Kind.SHARED_LAYERS) || !hasPublished(listed)) {
+      entry
+          .getDetailsBuilder()
+          .setOrigin(rollout.isRestartOnly() ? "" : listed.annotation().origin());
+    } else if (!rollout.draft().author().equals(cause.user())) {
+      entry
+          .getDetailsBuilder()
+          .setOrigin(entry.getDetails().getOrigin() + ", written by " + rollout.draft().author());
     }
-    if (!entry.hasApprovalSkipped()) {
-      rollout.skipped().ifPresent(skipped -> mark(entry, skipped));
-    }
+    rollout.timeline().skippedApproval().ifPresent(skipped -> mark(entry, skipped));
+    Deadline deadline = rollout.draft().deadline();
     return entry
-        .setKind(rollout.restartOnly() ? ActivityEntry.Kind.RESTART : ActivityEntry.Kind.ROLLOUT)
+        .setKind(rollout.isRestartOnly() ? ActivityEntry.Kind.RESTART : ActivityEntry.Kind.ROLLOUT)
         .setRollout(
             ActivityRollout.newBuilder()
-                .setName(rollout.name())
-                .setDraftId(rollout.draftId())
-                .setState(rollout.state())
-                .setStartedMillis(rollout.startedMillis())
-                .setRestart(rollout.restart())
-                .setRestarting(rollout.restarting())
-                .setAwaitingRestart(rollout.awaitingRestart())
-                .setReason(rollout.reason()))
-        .setUndo(undoOf(rollout));
+                .setName(rollout.title())
+                .setDraftId(rollout.draft().id())
+                .setState(rollout.describeState())
+                .setStatus(StatusMessages.of(status))
+                .setAutomatic(cause.is(Event.Kind.ROLLED_BACK) || rollout.is(Purpose.Kind.RESTORE))
+                .setDueMillis(
+                    deadline.isPending() && status.revertedBy().isEmpty()
+                        ? deadline.dueMillis()
+                        : 0)
+                .setStartedMillis(rollout.start().millis())
+                .setRestart(rollout.run().options().restart())
+                .setRestarting(rollout.isRestarting())
+                .setAwaitingRestart(status.uptake().with(Uptake.Gap.RESTART_REQUIRED).count())
+                .setReason(rollout.describeReason()))
+        .setUndo(undoOf(listed));
+  }
+
+  /**
+   * Returns the event that has put a rollout into its state. Its starter answers for a completion.
+   */
+  private static Event causeOfState(Rollout rollout) {
+    Timeline timeline = rollout.timeline();
+    return (rollout.isActive() && rollout.run().paused()
+            ? timeline
+                .last(Event.Kind.PAUSED, Event.Kind.RESUMED, Event.Kind.STARTED)
+                .map(
+                    one -> one.is(Event.Kind.PAUSED) ? one : Event.of(Event.Kind.PAUSED, "", 0, ""))
+            : timeline.last(
+                Event.Kind.STARTED,
+                Event.Kind.PROMOTED,
+                Event.Kind.ABORTED,
+                Event.Kind.ROLLED_BACK))
+        .orElseThrow();
   }
 
   private HistoryEntry.Builder detailsOf(RolloutActivity.Entry rollout) {
     return HistoryEntry.newBuilder()
         .setRevision(revision)
-        .setTimeMillis(rollout.updatedMillis())
-        .setUser(rollout.user())
-        .setMessage(rollout.message())
-        .setOrigin(rollout.restartOnly() ? "" : rollout.origin())
+        .setTimeMillis(rollout.status().rollout().updatedMillis())
+        .setMessage(rollout.annotation().message())
         .addAllKeys(rollout.keys())
         .addAllLayers(rollout.layers());
   }
@@ -129,25 +169,60 @@ record ActivityEntries(
   }
 
   private ActivityUndo undoOf(RolloutActivity.Entry rollout) {
-    if (rollout.restartOnly()) {
-      return undo(ActivityUndo.Kind.NONE, "a restart changes no value");
-    } else if (rollout.progress() == Progress.ROLLED_BACK) {
-      return undo(ActivityUndo.Kind.NONE, "it was rolled back before it changed any key");
+    Rollout record = rollout.status().rollout();
+    if (!record.draft().purpose().changesValues()) {
+      return undo(
+          ActivityUndo.Kind.NONE,
+          record.isRestartOnly() ? "a restart changes no value" : "it has changed no value");
+    } else if (record.state() == Rollout.State.ROLLED_BACK) {
+      return undo(
+          ActivityUndo.Kind.NONE,
+          rollout.status().uptake().gaps().isEmpty()
+              ? "it was rolled back before it changed any key"
+              : "no key has its values, but instances still may");
     }
-    boolean completed = rollout.progress() == Progress.COMPLETED;
+    boolean completed = record.state() == Rollout.State.COMPLETED;
     // Ignore a history entry whose changed properties were too large to compute. The rollout can
     // still be reverted, because a revert does not use the history.
     Optional<Change> known =
-        change.filter(one -> completed && one.status() != ChangeStatus.TOO_LARGE);
+        change.filter(
+            one -> completed && one.status() != ChangeStatus.TOO_LARGE && !isPresentList(record));
     if (known.isPresent() && !(known.get().status().canBeUndone() && rollout.mayUndo())) {
       return undoOf(known.get());
+    } else if (!rollout.status().revertedBy().isEmpty()
+        || record.draft().deadline().state() == Deadline.State.RESTORED) {
+      return undo(ActivityUndo.Kind.NONE, "it has been undone");
     } else if (!rollout.mayUndo()) {
       return undo(ActivityUndo.Kind.NONE, "you may not write all keys that it changes");
     }
     return undo(
         completed ? ActivityUndo.Kind.REVERT : ActivityUndo.Kind.ABORT,
         known.map(one -> one.status().note()).orElse(""),
-        rollout.wide() ? "this undoes the rollout in all of its applications" : sharedNote());
+        record.isWide() ? "this undoes the rollout in all of its applications" : sharedNote());
+  }
+
+  /** Whether a rollout has stored the application's latest list of shared layers. */
+  private boolean isPresentList(Rollout rollout) {
+    return rollout.is(Purpose.Kind.SHARED_LAYERS)
+        && Lifecycle.modRevision(reader.store(), NamedLayers.listOf(application)) == revision;
+  }
+
+  /** Returns the entry for the deletion of an application. */
+  static ActivityEntry ofDeletion(
+      ApplicationKeys application, long revision, Lifecycle.Deleted deleted) {
+    return ActivityEntry.newBuilder()
+        .setKind(ActivityEntry.Kind.DELETION)
+        .setPrefix(application.root())
+        .setApplication(application.application())
+        .setDetails(
+            HistoryEntry.newBuilder()
+                .setRevision(revision)
+                .setTimeMillis(deleted.millis())
+                .setUser(deleted.user())
+                .setMessage(deleted.message())
+                .addLayers(application.target()))
+        .setUndo(undo(ActivityUndo.Kind.NONE, "only a backup has its values"))
+        .build();
   }
 
   private String sharedNote() {

@@ -1,9 +1,9 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import com.google.common.collect.Lists;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.member.usecase.KeySearch;
-import io.holdfast.server.member.usecase.RolloutActivity;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity;
+import io.holdfast.server.configuration.model.KeySearch;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.undo.UndoEntry;
 import java.time.Instant;
@@ -35,8 +35,7 @@ record ActivityGaps(HistoryReader reader, long sinceMillis) {
                   : "the history does not reach back to " + text(sinceMillis) + ": ")
               + named(shortened, "; "));
     }
-    List<String> expired =
-        rollouts.layersWithExpired(reader.store(), reader.caller(), sinceMillis, NAMED_MAX + 1);
+    List<String> expired = rollouts.layersWithExpired(sinceMillis, NAMED_MAX + 1);
     if (!expired.isEmpty()) {
       gaps.add(
           "only the latest rollouts and restarts are kept, so earlier ones are listed only if they"

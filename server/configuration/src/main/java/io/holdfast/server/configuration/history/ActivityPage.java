@@ -1,27 +1,25 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.api.holdfastpb.ActivityEntry;
 import io.holdfast.api.holdfastpb.ActivityResponse;
 import io.holdfast.api.holdfastpb.HistoryEntry;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.history.ActivityPosition.PageToken;
-import io.holdfast.server.history.ActivitySearch.Match;
-import io.holdfast.server.history.Listing.Change;
-import io.holdfast.server.member.usecase.RolloutActivity;
-import io.holdfast.server.member.usecase.RolloutActivity.Period;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity.Period;
+import io.holdfast.server.configuration.history.ActivityPosition.PageToken;
+import io.holdfast.server.configuration.history.ActivitySearch.Match;
+import io.holdfast.server.configuration.history.Listing.Change;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * One page of the activity of all applications that a caller may read. Each object is used once.
  */
-final class ActivityPage {
+public final class ActivityPage {
   /**
    * How many more changes to search for if a first search has not filled the page of the activity
    * list. A page can stay short because the search also finds writes that change no value, and
@@ -37,7 +35,6 @@ final class ActivityPage {
 
   private final HistoryReader reader;
   private final RolloutActivity rollouts;
-  private final RolloutActivity.Entries rolloutEntries;
   private final Period period;
   private final int limit;
   private final boolean reveal;
@@ -47,25 +44,28 @@ final class ActivityPage {
    * The names of the secret properties found so far, by application. Their values are also masked
    * in the application's older entries.
    */
-  private final Map<String, Set<String>> secrets = new HashMap<>();
+  private final Map<String, Listing.KnownSecrets> secrets = new HashMap<>();
 
   private ActivityPosition position;
   private long pageBytes;
   private long comparedBytes;
   private boolean exhausted;
 
-  ActivityPage(
-      HistoryReader reader, RolloutActivity rollouts, PageToken start, int limit, boolean reveal) {
+  public ActivityPage(
+      HistoryReader reader,
+      RolloutActivity.Source rollouts,
+      PageToken start,
+      int limit,
+      boolean reveal) {
     this.reader = reader;
-    this.rollouts = rollouts;
-    this.rolloutEntries = rollouts.entries(reader.store(), reader.caller());
+    this.rollouts = rollouts.open(reader.store(), reader.caller());
     this.period = start.period();
     this.position = start.after();
     this.limit = limit;
     this.reveal = reveal;
   }
 
-  ActivityResponse.Builder read() {
+  public ActivityResponse.Builder read() {
     List<ReadableLayer> layers = ReadableLayer.all(reader);
     boolean more = fill(layers, limit + 1);
     if (more && !isFull()) {
@@ -105,20 +105,23 @@ final class ActivityPage {
   private List<ActivityEntry> describe(Match match) {
     ApplicationKeys application = ApplicationKeys.of(position.target());
     long revision = position.revision();
+    if (match.deleted.isPresent()) {
+      return List.of(ActivityEntries.ofDeletion(application, revision, match.deleted.get()));
+    }
     Scope scope = new Scope(application.root(), application.application(), Optional.empty());
     Listing listing =
         new Listing(
             reader,
             scope,
             reveal,
-            secrets.computeIfAbsent(position.target(), first -> new HashSet<>()));
-    List<RolloutActivity.Entry> found = rolloutEntries.at(application, revision);
+            secrets.computeIfAbsent(position.target(), first -> new Listing.KnownSecrets()));
+    List<RolloutActivity.Entry> found = rollouts.at(application, revision);
     Optional<Change> change =
-        match.write().isPresent() || !found.isEmpty()
+        match.write.isPresent() || !found.isEmpty()
             ? compare(listing, match)
             : Optional.<Change>empty();
-    if (match.declared().isPresent()) {
-      DeclarationChanges declared = match.declared().get();
+    if (match.declared.isPresent()) {
+      DeclarationChanges declared = match.declared.get();
       HistoryEntry entry = listing.with(change.map(Change::entry), declared);
       ChangeStatus status = change.map(Change::status).orElse(ChangeStatus.DECLARED);
       change = Optional.of(new Change(entry, declared.entry(), status));
@@ -134,14 +137,12 @@ final class ActivityPage {
       return change;
     } catch (WorkMeter.Exceeded tooLarge) {
       exhausted = true;
-      return match
-          .write()
-          .map(
-              write ->
-                  new Change(
-                      listing.withoutProperties(write.layer(), write.entry()),
-                      write.entry(),
-                      ChangeStatus.TOO_LARGE));
+      return match.write.map(
+          write ->
+              new Change(
+                  listing.withoutProperties(write.layer(), write.entry()),
+                  write.entry(),
+                  ChangeStatus.TOO_LARGE));
     }
   }
 }

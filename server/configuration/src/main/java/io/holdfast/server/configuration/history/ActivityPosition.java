@@ -1,7 +1,7 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import com.google.common.base.Splitter;
-import io.holdfast.server.member.usecase.RolloutActivity.Period;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity.Period;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -12,9 +12,10 @@ import java.util.List;
  *
  * @param target the application's base layer
  */
-record ActivityPosition(long revision, String target) implements Comparable<ActivityPosition> {
+public record ActivityPosition(long revision, String target)
+    implements Comparable<ActivityPosition> {
   /** The position before all entries. */
-  static final ActivityPosition START = new ActivityPosition(Long.MAX_VALUE, "");
+  public static final ActivityPosition START = new ActivityPosition(Long.MAX_VALUE, "");
 
   private static final Comparator<ActivityPosition> ORDER =
       Comparator.comparingLong(ActivityPosition::revision)
@@ -29,14 +30,14 @@ record ActivityPosition(long revision, String target) implements Comparable<Acti
    *     2h} would move from page to page
    * @param after the entry after which the next page starts
    */
-  record PageToken(Period period, ActivityPosition after) {
+  public record PageToken(Period period, ActivityPosition after) {
     private static final int PARTS = 4;
 
     /**
      * Parses a token from {@link #encode}. Throws {@link IllegalArgumentException} if it is
      * malformed.
      */
-    static PageToken decode(String text) {
+    public static PageToken decode(String text) {
       List<String> parts = Splitter.on('.').limit(PARTS).splitToList(text);
       if (parts.size() < PARTS) {
         throw new IllegalArgumentException("too few parts");

@@ -1,10 +1,11 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.member.usecase.NamedLayers;
-import io.holdfast.server.member.usecase.RolloutActivity;
-import io.holdfast.server.member.usecase.RolloutActivity.Period;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity.Period;
+import io.holdfast.server.configuration.model.Lifecycle;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.undo.UndoEntry;
 import java.time.Duration;
 import java.util.List;
@@ -30,19 +31,12 @@ final class ActivitySearch implements RolloutActivity.Collector {
 
   /**
    * What the search found for one application at one revision: a write of its keys, a change to
-   * which properties are declared secret, or both.
+   * which properties are declared secret, or its deletion.
    */
   static final class Match {
-    private Optional<Write> write = Optional.empty();
-    private Optional<DeclarationChanges> declared = Optional.empty();
-
-    Optional<Write> write() {
-      return write;
-    }
-
-    Optional<DeclarationChanges> declared() {
-      return declared;
-    }
+    Optional<Write> write = Optional.empty();
+    Optional<DeclarationChanges> declared = Optional.empty();
+    Optional<Lifecycle.Deleted> deleted = Optional.empty();
   }
 
   /** An undo log entry with its layer. */
@@ -82,7 +76,17 @@ final class ActivitySearch implements RolloutActivity.Collector {
             .forEach(write -> offerList(application, write));
       }
     }
-    rollouts.collect(reader.store(), reader.caller(), period, this);
+    for (Lifecycle.Deletion one : Lifecycle.deletions(reader.store())) {
+      String target = one.application().target();
+      if (period.overlaps(one.how().millis(), one.how().millis())
+          && reachesBackTo(one.revision())
+          && reader.mayRead(target)
+          && one.revision() > reader.hiddenUntil(target)) {
+        matchAt(one.revision(), one.application())
+            .ifPresent(match -> match.deleted = Optional.of(one.how()));
+      }
+    }
+    rollouts.collect(period, this);
     return matches;
   }
 

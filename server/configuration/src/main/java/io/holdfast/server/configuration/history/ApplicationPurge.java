@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.api.holdfastpb.HistoryPurgeReport;
 import io.holdfast.formats.schema.SchemaKey;
@@ -6,14 +6,13 @@ import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.PermissionGate;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Fence;
-import io.holdfast.server.error.Causes;
+import io.holdfast.server.configuration.model.ApplicationRecords;
+import io.holdfast.server.configuration.model.Lifecycle;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.MemberContext;
-import io.holdfast.server.member.usecase.ApplicationRecords;
-import io.holdfast.server.member.usecase.Lifecycle;
 import io.holdfast.server.mvcc.EarlierVersions;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
@@ -32,11 +31,11 @@ import java.util.stream.Stream;
  * members. No progress is kept in memory, so repeating an interrupted purge on any member completes
  * it.
  */
-final class ApplicationPurge {
+public final class ApplicationPurge {
   /** How long to wait for the other members. It is shorter than a client's default timeout. */
   private static final Duration MEMBERS_WAIT = Duration.ofSeconds(3);
 
-  private final FeatureContext context;
+  private final HistoryContext context;
   private final MemberContext member;
   private final CommandPath commands;
   private final Caller caller;
@@ -49,13 +48,13 @@ final class ApplicationPurge {
    */
   private final HistoryPurgeReport.Builder report = HistoryPurgeReport.newBuilder();
 
-  ApplicationPurge(FeatureContext context, Caller caller, Scope scope) {
+  ApplicationPurge(HistoryContext context, Caller caller, Scope scope) {
     this.context = context;
     this.member = context.member();
     this.commands = context.replica().commands();
     this.caller = caller;
     this.scope = scope;
-    this.features = context.useCases().extensions().all(ApplicationRecords.class);
+    this.features = context.records();
   }
 
   /**
@@ -63,8 +62,8 @@ final class ApplicationPurge {
    *
    * @param first the fence of the request's first attempt, which its retries keep
    */
-  static CompletionStage<Response<HistoryPurgeReport>> run(
-      FeatureContext context,
+  public static CompletionStage<Response<HistoryPurgeReport>> run(
+      HistoryContext context,
       Caller caller,
       Scope scope,
       boolean keepRevisions,
@@ -196,16 +195,7 @@ final class ApplicationPurge {
                           + " applications keep their history");
               return null;
             })
-        .exceptionallyCompose(
-            failure ->
-                isCompactedAlready(failure)
-                    ? CompletableFuture.completedStage(null)
-                    : CompletableFuture.failedStage(failure));
-  }
-
-  private static boolean isCompactedAlready(Throwable failure) {
-    return Causes.unwrap(failure) instanceof StoreException refusal
-        && refusal.error() == EtcdError.COMPACTED;
+        .exceptionallyCompose(StoreErrors.replacing(EtcdError.COMPACTED, null));
   }
 
   private HistoryPurgeReport finish(Set<Long> behind) {

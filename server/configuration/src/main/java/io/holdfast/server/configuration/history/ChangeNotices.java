@@ -1,36 +1,38 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
+import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity;
+import io.holdfast.server.configuration.extension.Notice;
+import io.holdfast.server.configuration.model.ListHistory;
+import io.holdfast.server.configuration.model.NamedLayers;
+import io.holdfast.server.configuration.model.SkippedApproval;
 import io.holdfast.server.input.Webhook;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.PinnedView;
-import io.holdfast.server.member.usecase.ListHistory;
-import io.holdfast.server.member.usecase.NamedLayers;
-import io.holdfast.server.member.usecase.Notice;
-import io.holdfast.server.member.usecase.RolloutActivity;
-import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.reserved.RecordKeys;
 import io.holdfast.server.undo.Annotation;
 import io.holdfast.server.undo.UndoEntry;
+import io.holdfast.server.undo.UndoLog;
 import io.holdfast.server.undo.UndoTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
- * Creates a webhook notification for each change in the undo log. Unlike old revisions, the undo
- * log survives compaction.
+ * Creates a webhook notification for each change in the undo log, be it of a value or of whether a
+ * property is declared secret. Unlike old revisions, the undo log survives compaction.
  */
-record ChangeNotices(FeatureContext context) implements Notice.Source {
+public record ChangeNotices(HistoryContext context) implements Notice.Source {
   private static final long COMPARED_BYTES_MAX = 16 << 20;
 
   @Override
@@ -41,48 +43,76 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
       Consumer<Notice.Candidate> found) {
     Optional<ListHistory> lists =
         audience.map(one -> new NamedLayers(view).historyOf(one, fromRevision));
-    for (Key layer : table().layersChangedSince(fromRevision)) {
-      ApplicationKeys owner = Reach.ownerOf(layer.toString());
+    for (Key layer : undo().layersChangedSince(fromRevision)) {
+      boolean declarations = holdsDeclarations(layer);
+      ApplicationKeys owner = ownerOf(layer);
       ApplicationKeys told = lists.map(ListHistory::withAllLayers).orElse(owner);
-      if (RecordKeys.contains(Key.of(owner.root()).bytes()) || !told.owners().contains(owner)) {
+      if ((!declarations && RecordKeys.contains(Key.of(owner.root()).bytes()))
+          || !told.owners().contains(owner)) {
         continue;
       }
-
-      String subject = layer + (told.equals(owner) ? "" : " " + told.target());
+      String subject = layer + (told.equals(owner) && !declarations ? "" : " " + told.target());
       Consumer<UndoEntry> offer =
           entry -> {
             long revision = entry.firstRevision();
-            if (revision >= fromRevision
-                && revision <= view.revision()
-                && lists.map(all -> all.hasRead(owner, revision)).orElse(true)) {
+            if (revision < fromRevision
+                || revision > view.revision()
+                || !lists.map(all -> all.hasRead(owner, revision)).orElse(true)) {
+              return;
+            }
+            found.accept(
+                new Notice.Candidate(
+                    revision,
+                    subject,
+                    () ->
+                        declarations
+                            ? describeDeclarations(layer, entry, owner, told)
+                            : describe(Webhook.CHANGED, layer, entry, told)));
+            // Report a skipped approval only for a direct write. A rollout sends its own
+            // notification about that; a staged rollout does so even before it writes the keys.
+            if (!declarations && SkippedApproval.isDirect(entry)) {
+              String event = Webhook.APPROVAL_SKIPPED;
               found.accept(
                   new Notice.Candidate(
-                      revision, subject, () -> describe(Webhook.CHANGED, layer, entry, told)));
-              // Report a skipped approval only for a direct write. A rollout sends its own
-              // notification about that; a staged rollout does so even before it writes the keys.
-              if (SkippedApproval.isDirect(entry.annotation())) {
-                String event = Webhook.APPROVAL_SKIPPED;
-                found.accept(
-                    new Notice.Candidate(
-                        revision,
-                        subject + " " + event,
-                        () -> describe(event, layer, entry, told)));
-              }
+                      revision, subject + " " + event, () -> describe(event, layer, entry, told)));
             }
           };
       table().forEachEntry(layer, offer);
-      // The undo log has lost this layer's entries up to the revision "floor", by eviction or a
-      // purge. Offer one placeholder entry at that revision, so that a single webhook notification
-      // stands for all the lost changes.
-      long floor = table().floor(layer);
-      offer.accept(
-          new UndoEntry(
-              floor, floor, "", Annotation.NONE.at(context.member().environment().wallMillis())));
+      if (!declarations) {
+        // The undo log has lost this layer's entries up to the revision "floor", by eviction or a
+        // purge. Offer one placeholder entry at that revision, so that a single webhook
+        // notification stands for all the lost changes.
+        long floor = table().floor(layer);
+        offer.accept(
+            new UndoEntry(
+                floor, floor, "", Annotation.NONE.at(context.member().environment().wallMillis())));
+      }
     }
   }
 
+  @Override
+  public Set<ApplicationKeys> ownersSince(PinnedView view, long fromRevision) {
+    return undo().layersChangedSince(fromRevision).stream()
+        .map(ChangeNotices::ownerOf)
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean holdsDeclarations(Key layer) {
+    return layer.toString().startsWith(SchemaKey.PREFIX);
+  }
+
+  private static ApplicationKeys ownerOf(Key layer) {
+    return holdsDeclarations(layer)
+        ? ApplicationKeys.of(layer.toString().substring(SchemaKey.PREFIX.length()))
+        : Reach.ownerOf(layer.toString());
+  }
+
+  private UndoLog undo() {
+    return context.member().applier().undo();
+  }
+
   private UndoTable table() {
-    return context.member().applier().undo().table();
+    return undo().table();
   }
 
   /**
@@ -153,14 +183,35 @@ record ChangeNotices(FeatureContext context) implements Notice.Source {
             told,
             List.of(prefix),
             "",
-            RolloutActivity.isByDeadline(note.origin()) ? "" : entry.user(),
+            RolloutActivity.authorOf(entry),
             names,
             note.message(),
             lost ? "the history no longer has the changes up to this revision" : note.origin(),
             note.timeMillis(),
             "history-of/" + page.substring(0, page.length() - 1),
             "",
-            SkippedApproval.in(note),
+            SkippedApproval.in(entry),
             Notice.Restarts.NONE));
+  }
+
+  private Optional<Notice> describeDeclarations(
+      Key layer, UndoEntry entry, ApplicationKeys owner, ApplicationKeys told) {
+    return DeclarationChanges.of(table(), PinnedView.of(context.member().store()), layer, entry)
+        .map(
+            found ->
+                new Notice(
+                    Webhook.CHANGED,
+                    told,
+                    List.of(owner.target()),
+                    "",
+                    entry.user(),
+                    found.changes().stream().map(one -> one.name().id()).distinct().toList(),
+                    entry.annotation().message(),
+                    found.summary(),
+                    entry.annotation().timeMillis(),
+                    "history-of/" + told.root() + told.application(),
+                    "",
+                    Optional.empty(),
+                    Notice.Restarts.NONE));
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
@@ -20,7 +20,7 @@ enum ChangeStatus {
   REWRITTEN("several revisions wrote the same values again; roll back to a revision before them"),
   LAYER_ONLY("it only created or deleted an empty layer"),
   DECLARED("a declaration is changed with holdfast schema secrets"),
-  SHARED_LAYERS("the list of shared layers is changed with holdfast application use"),
+  SHARED_LAYERS("set the earlier list of shared layers with holdfast application use"),
   TOO_LARGE("the application is too large to compare its properties");
 
   private final String note;
@@ -48,9 +48,9 @@ enum ChangeStatus {
     } else if (keys.stream().map(Octets::toString).allMatch(layers::contains)) {
       return LAYER_ONLY;
     }
-    Map<Octets, StoredValue> former = before.values();
-    Map<Octets, StoredValue> written = after.values();
-    Map<Octets, StoredValue> now = present.values();
+    Map<Octets, StoredValue> former = before.view();
+    Map<Octets, StoredValue> written = after.view();
+    Map<Octets, StoredValue> now = present.view();
     List<Octets> restorable =
         keys.stream()
             .filter(key -> former.containsKey(key) || !after.isLeased(key))

@@ -1,12 +1,11 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.server.member.FeatureContext;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
 import java.util.Optional;
 
 /** Purges the history of a deleted application. */
-record HistoryDeletion(FeatureContext context) implements ApplicationDeletion.Part {
+public record HistoryDeletion(HistoryContext context) implements ApplicationDeletion.Part {
   @Override
   public void addTo(ApplicationDeletion deletion) {
     ApplicationKeys application = deletion.application();

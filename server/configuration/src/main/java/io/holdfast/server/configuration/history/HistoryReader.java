@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -6,26 +6,24 @@ import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.check.PlanService;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.DeclaredProfiles;
+import io.holdfast.server.configuration.model.DeletedApplications;
+import io.holdfast.server.configuration.model.ListChange;
+import io.holdfast.server.configuration.model.ListHistory;
+import io.holdfast.server.configuration.model.Plan;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
-import io.holdfast.server.member.usecase.DeclaredProfiles;
-import io.holdfast.server.member.usecase.DeletedApplications;
-import io.holdfast.server.member.usecase.ListChange;
-import io.holdfast.server.member.usecase.ListHistory;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
-import io.holdfast.server.service.Plan;
-import io.holdfast.server.service.PlanService;
 import io.holdfast.server.undo.UndoEntry;
 import io.holdfast.server.undo.UndoTable;
 import java.util.ArrayList;
@@ -45,14 +43,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Reads, for one request, the history of the layers that its caller may read in full. */
-final class HistoryReader {
+public final class HistoryReader {
   private static final long ENTRY_BYTES = 300;
   private static final int NOTES_MAX = 50;
 
   private final StoreView store;
   private final MvccStore versions;
   private final UndoTable table;
-  private final boolean recording;
   private final AuthState auth;
   private final Caller caller;
   private final DeletedApplications deleted;
@@ -63,18 +60,17 @@ final class HistoryReader {
   private final Map<ApplicationKeys, ListHistory> lists = new HashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
 
-  HistoryReader(FeatureContext context, StoreView store, Caller caller) {
+  public HistoryReader(HistoryContext context, StoreView store, Caller caller) {
     MemberContext member = context.member();
     this.directory = context.directory(store, caller);
-    this.profiles = context.declaredProfiles(store, caller);
+    this.profiles = new DeclaredProfiles(member, context.directories(), store, caller);
     this.store = store;
     this.versions = member.store();
     this.table = member.applier().undo().table();
-    this.recording = member.applier().members().featureLevel().includes(FeatureLevel.HISTORY);
     this.auth = member.applier().auth();
     this.caller = caller;
     this.deleted = new DeletedApplications(context.member());
-    this.plans = context.useCases().extensions().get(PlanService.class);
+    this.plans = context.plans();
   }
 
   StoreView store() {
@@ -118,7 +114,7 @@ final class HistoryReader {
   }
 
   boolean isRecorded(Scope scope) {
-    return recording && table.records(Key.of(scope.keys().target()));
+    return table.records(Key.of(scope.keys().target()));
   }
 
   static StoreException unavailable(String detail) {

@@ -1,5 +1,6 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
+import com.google.common.collect.Maps;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
@@ -83,24 +84,26 @@ final class KeyVersions {
     return versions.containsKey(key) && versions.get(key).leased;
   }
 
-  /**
-   * Returns the values with their content types. A content type is stored in a companion key, and
-   * applies only if that was written in the same revision as the value.
-   */
+  /** Returns a copy of {@link #view}. */
   SortedMap<Octets, StoredValue> values() {
     WorkMeter.hold(BYTES_PER_KEY * versions.size());
-    SortedMap<Octets, StoredValue> values = new TreeMap<>();
-    versions.forEach(
+    return new TreeMap<>(view());
+  }
+
+  /**
+   * Returns a view of the values with their content types. A content type is stored in a companion
+   * key, and applies only if that was written in the same revision as the value.
+   */
+  SortedMap<Octets, StoredValue> view() {
+    return Maps.transformEntries(
+        Maps.filterKeys(versions, key -> CompanionKey.owner(key.toByteArray()).isEmpty()),
         (key, version) -> {
-          if (CompanionKey.owner(key.toByteArray()).isEmpty()) {
-            Optional<String> type =
-                Optional.ofNullable(versions.get(key.concat(TYPE_SUFFIX)))
-                    .filter(companion -> companion.modRevision == version.modRevision)
-                    .map(companion -> companion.value.toString().strip());
-            values.put(key, new StoredValue(version.value, type, version.modRevision));
-          }
+          Optional<String> type =
+              Optional.ofNullable(versions.get(key.concat(TYPE_SUFFIX)))
+                  .filter(companion -> companion.modRevision == version.modRevision)
+                  .map(companion -> companion.value.toString().strip());
+          return new StoredValue(version.value, type, version.modRevision);
         });
-    return values;
   }
 
   /** Returns a view of the keys that are in a layer. */

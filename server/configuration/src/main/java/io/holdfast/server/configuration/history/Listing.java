@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.api.holdfastpb.HistoryEntry;
 import io.holdfast.api.holdfastpb.HistoryListResponse;
@@ -8,10 +8,11 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.grpc.PlanMessages;
-import io.holdfast.server.member.usecase.ListChange;
-import io.holdfast.server.member.usecase.ListHistory;
-import io.holdfast.server.service.Plan;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity;
+import io.holdfast.server.configuration.check.PlanMessages;
+import io.holdfast.server.configuration.model.ListChange;
+import io.holdfast.server.configuration.model.ListHistory;
+import io.holdfast.server.configuration.model.Plan;
 import io.holdfast.server.undo.UndoEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ import java.util.TreeSet;
  * One page of an application's history, found by walking back from the present. Each object is used
  * once.
  */
-final class Listing {
+public final class Listing {
   private static final int KEYS_MAX = 20;
 
   /**
@@ -54,30 +55,35 @@ final class Listing {
    * The properties that are secret now, or in a history entry that was already visited. Their
    * values are also masked in all older entries.
    */
-  private final Set<String> secrets;
+  static final class KnownSecrets {
+    private final Set<String> names = new HashSet<>();
+    private boolean includesPresent;
+  }
+
+  private final KnownSecrets secrets;
 
   private long pageBytes;
   private long comparedBytes;
 
-  Listing(HistoryReader reader, Scope scope, boolean reveal) {
-    this(reader, scope, reveal, new HashSet<>());
+  public Listing(HistoryReader reader, Scope scope, boolean reveal) {
+    this(reader, scope, reveal, new KnownSecrets());
   }
 
   /**
    * Creates a listing of the history of an application or profile.
    *
    * @param reveal whether to show the values of secret properties instead of masking them
-   * @param secrets the names of the properties known to be secret. The listing adds those that it
-   *     finds, so several listings of one application can share the set.
+   * @param secrets the listing adds those that it finds, so several listings of one scope can share
+   *     them
    */
-  Listing(HistoryReader reader, Scope scope, boolean reveal, Set<String> secrets) {
+  Listing(HistoryReader reader, Scope scope, boolean reveal, KnownSecrets secrets) {
     this.secrets = secrets;
     this.reader = reader;
     this.scope = scope;
     this.reveal = reveal;
   }
 
-  HistoryListResponse.Builder page(long before, int limit) {
+  public HistoryListResponse.Builder page(long before, int limit) {
     reader.checkReadable(scope.layer());
     if (!reader.isRecorded(scope)) {
       throw HistoryReader.unavailable(
@@ -205,8 +211,9 @@ final class Listing {
   }
 
   private void notePresentSecrets(KeyVersions state) {
-    if (!reveal) {
+    if (!reveal && !secrets.includesPresent) {
       WorkMeter.part(() -> noteSecrets(reader.plan(scope, new TreeMap<>(), state.values(), false)));
+      secrets.includesPresent = true;
     }
   }
 
@@ -328,7 +335,7 @@ final class Listing {
     HistoryReader.applicationOf(scope, plan).profiles().stream()
         .flatMap(profile -> profile.changes().stream())
         .filter(Plan.Change::secret)
-        .forEach(change -> secrets.add(change.name()));
+        .forEach(change -> secrets.names.add(change.name()));
     return plan;
   }
 
@@ -336,7 +343,9 @@ final class Listing {
     return new Plan.Profile(
         profile.profiles(),
         profile.changes().stream()
-            .map(change -> !reveal && secrets.contains(change.name()) ? change.masked() : change)
+            .map(
+                change ->
+                    !reveal && secrets.names.contains(change.name()) ? change.masked() : change)
             .toList());
   }
 
@@ -395,7 +404,7 @@ final class Listing {
         .setRevision(revision)
         .addAllLayers(byLayer.keySet())
         .setTimeMillis(entry.annotation().timeMillis())
-        .setUser(entry.user())
+        .setUser(RolloutActivity.authorOf(entry))
         .setMessage(entry.annotation().message())
         .setOrigin(entry.annotation().origin())
         .addAllKeys(keys.stream().limit(KEYS_MAX).map(Octets::toString).toList())

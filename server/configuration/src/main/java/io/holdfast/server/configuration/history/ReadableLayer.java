@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;

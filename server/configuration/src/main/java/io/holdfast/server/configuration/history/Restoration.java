@@ -1,5 +1,7 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
+import com.google.common.base.Ascii;
+import com.google.common.collect.Collections2;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.KeyChange;
 import io.holdfast.api.holdfastpb.RollbackResponse;
@@ -10,12 +12,13 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.ShortList;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.check.PlanMessages;
+import io.holdfast.server.configuration.model.ListChange;
+import io.holdfast.server.configuration.model.Plan;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.grpc.PlanMessages;
-import io.holdfast.server.member.usecase.ListChange;
-import io.holdfast.server.service.Plan;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -31,7 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Computes the writes that give an application or a profile the properties of a revision. */
-final class Restoration {
+public final class Restoration {
   private static final int NAMED_MAX = 5;
   private static final int NAME_CHARS_MAX = 200;
 
@@ -66,7 +69,7 @@ final class Restoration {
    *     no key of the base layer
    * @param reveal whether the response shows the values of secret properties
    */
-  static RollbackResponse.Builder rollBack(
+  public static RollbackResponse.Builder rollBack(
       HistoryReader reader, Scope scope, long revision, boolean layerOnly, boolean reveal) {
     reader.checkReadable(scope.keys().target());
     reader.checkReadable(scope.profile().isEmpty() ? scope.keys().profilesPrefix() : scope.layer());
@@ -82,7 +85,7 @@ final class Restoration {
    * @param keepLater whether to leave out the keys that a later revision has changed again
    * @param reveal whether the response shows the values of secret properties
    */
-  static RollbackResponse.Builder undo(
+  public static RollbackResponse.Builder undo(
       HistoryReader reader, Scope scope, long revision, boolean keepLater, boolean reveal) {
     reader.checkReadable(scope.layer());
     Restoration restoration = new Restoration(reader, scope, revision);
@@ -347,12 +350,9 @@ final class Restoration {
   }
 
   private static String named(Collection<Octets> keys) {
-    return keys.stream()
-            .limit(NAMED_MAX)
-            .map(Octets::toString)
-            .map(key -> key.length() > NAME_CHARS_MAX ? key.substring(0, NAME_CHARS_MAX) : key)
-            .collect(Collectors.joining(", "))
-        + (keys.size() > NAMED_MAX ? " and " + (keys.size() - NAMED_MAX) + " more" : "");
+    return ShortList.of(
+        Collections2.transform(keys, key -> Ascii.truncate(key.toString(), NAME_CHARS_MAX, "")),
+        NAMED_MAX);
   }
 
   private RollbackStep step(Map<Octets, Optional<StoredValue>> writes) {

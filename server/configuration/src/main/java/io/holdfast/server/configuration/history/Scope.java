@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import java.util.Optional;
@@ -8,13 +8,13 @@ import java.util.Optional;
  *
  * @param root the prefix of its layers, ending with a slash
  */
-record Scope(String root, String application, Optional<String> profile) {
+public record Scope(String root, String application, Optional<String> profile) {
   ApplicationKeys keys() {
     return new ApplicationKeys(root, application);
   }
 
   /** Returns the profile's layer, or the base layer if there is no profile. */
-  String layer() {
+  public String layer() {
     return keys().layer(profile.orElse(""));
   }
 

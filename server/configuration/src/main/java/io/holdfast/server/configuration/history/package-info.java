@@ -3,4 +3,4 @@
  * the activity of all applications, and the writes that restore an earlier state. Reads run on the
  * threads of {@code ClientWork}.
  */
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.history;

@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.api.holdfastpb.InstanceCredentials;
@@ -8,14 +8,13 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.auth.User;
-import io.holdfast.server.error.Causes;
+import io.holdfast.server.configuration.extension.ApplicationStep;
+import io.holdfast.server.configuration.model.OnCall;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.ApplicationGrant;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationStep;
-import io.holdfast.server.member.usecase.OnCall;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.AuthService;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +31,7 @@ import java.util.concurrent.CompletionStage;
  * of the {@link Creation} must be root.
  */
 record AccessCreation(
-    FeatureContext context, CreationRequest request, AuthState auth, Creation creation) {
+    ManageContext context, CreationRequest request, AuthState auth, Creation creation) {
   private static final int PASSWORD_BYTES_MAX = 72;
 
   private AuthService service() {
@@ -257,8 +256,7 @@ record AccessCreation(
 
   private CompletionStage<Boolean> wasAddedAlike(
       Throwable failure, Caller caller, String user, String password) {
-    return Causes.unwrap(failure) instanceof StoreException refusal
-            && refusal.error() == EtcdError.USER_NAME_ALREADY_EXISTS
+    return StoreErrors.is(failure, EtcdError.USER_NAME_ALREADY_EXISTS)
         ? service().hasPassword(caller, user, password)
         : CompletableFuture.failedStage(failure);
   }

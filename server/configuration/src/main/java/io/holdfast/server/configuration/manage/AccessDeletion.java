@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -13,15 +13,15 @@ import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.auth.RoleExtension;
 import io.holdfast.server.auth.User;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
+import io.holdfast.server.configuration.extension.ApplicationDeletion.Stage;
+import io.holdfast.server.configuration.extension.ApplicationStep;
+import io.holdfast.server.configuration.model.NamedLayers;
+import io.holdfast.server.configuration.model.OnCall;
 import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.member.FeatureContext;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.ApplicationDeletion.Stage;
-import io.holdfast.server.member.usecase.ApplicationStep;
-import io.holdfast.server.member.usecase.NamedLayers;
-import io.holdfast.server.member.usecase.OnCall;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.reserved.PlannerKeys;
 import io.holdfast.server.service.AuthService;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * accounts are kept.
  */
 final class AccessDeletion {
-  private final FeatureContext context;
+  private final ManageContext context;
   private final AuthService service;
   private final AuthState auth;
   private final ApplicationDeletion parts;
@@ -58,7 +58,7 @@ final class AccessDeletion {
    *     server's other features must already have added theirs, because they also record there
    *     which roles must be kept
    */
-  AccessDeletion(FeatureContext context, ApplicationDeletion parts) {
+  AccessDeletion(ManageContext context, ApplicationDeletion parts) {
     this.context = context;
     this.service = context.useCases().auth();
     this.auth = context.member().applier().auth();
@@ -80,8 +80,11 @@ final class AccessDeletion {
 
   void add() {
     List<String> deleted = new ArrayList<>();
-    for (Role role : auth.roles().values()) {
-      if (role.name().equals(Role.ROOT)) {
+    List<String> prefixes = Stream.concat(byRoot().stream(), byName().stream()).toList();
+    List<KeyRange> ranges = prefixes.stream().map(KeyRange::prefix).toList();
+    KeyRange services = KeyRange.prefix(coordination.services());
+    for (Role role : context.roles().near(auth, prefixes, coordination)) {
+      if (role.name().equals(Role.ROOT) || !mayConcern(role, ranges, services)) {
         continue;
       }
       List<Permission> own = ownPermissions(role);
@@ -120,11 +123,41 @@ final class AccessDeletion {
     return revoke.doneIf(EtcdError.PERMISSION_IS_NOT_GRANTED_TO_THE_ROLE);
   }
 
-  private List<Permission> ownPermissions(Role role) {
+  /** Rules out the other roles that the index may return. */
+  private boolean mayConcern(Role role, List<KeyRange> ranges, KeyRange services) {
+    for (Permission one : role.permissions()) {
+      for (KeyRange range : ranges) {
+        if (range.overlaps(one.range())) {
+          return true;
+        }
+      }
+      if (services.contains(one.range().start()) && coordination.isInstance(start(one))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the application's prefixes that include its root, such as {@code config/}. */
+  private List<String> byRoot() {
     List<String> prefixes = new ArrayList<>(keys.ownPrefixes());
     keys.ownPrefixes().forEach(own -> prefixes.add(SchemaKey.PREFIX + own));
+    keys.ownPrefixes().forEach(own -> prefixes.add(PlannerKeys.prefixFor(own)));
     prefixes.add(coordination.own());
     prefixes.add(OnCall.prefixOf(keys));
+    return prefixes;
+  }
+
+  /** Returns the application's prefixes that include only its name. */
+  private List<String> byName() {
+    return List.of(
+        ReportKey.prefixOf(keys.application()),
+        PlannerKeys.prefixFor(ReportKey.prefixOf(keys.application())),
+        Assignment.PREFIX + keys.readers());
+  }
+
+  private List<Permission> ownPermissions(Role role) {
+    List<String> prefixes = byRoot();
     role.permissions().stream()
         .map(AccessDeletion::start)
         .filter(coordination::isInstance)
@@ -133,8 +166,7 @@ final class AccessDeletion {
     // name, not its root such as config/. Two applications with the same name under different roots
     // therefore share them. If the role also serves such an application, do not revoke its
     // permissions on those keys.
-    List<String> byName =
-        List.of(ReportKey.prefixOf(keys.application()), Assignment.PREFIX + keys.readers());
+    List<String> byName = byName();
     boolean hasNamesake =
         role.permissions().stream()
             .filter(one -> !isWithin(one, prefixes) && !isWithin(one, byName))
@@ -156,7 +188,7 @@ final class AccessDeletion {
                             || isWithin(one, List.of(coordination.services()))));
   }
 
-  private static String start(Permission permission) {
+  static String start(Permission permission) {
     return Key.of(permission.range().start()).toString();
   }
 

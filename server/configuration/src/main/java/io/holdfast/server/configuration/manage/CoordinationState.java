@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,9 +14,9 @@ import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.model.KeySearch;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.KeySearch;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.reserved.CompanionKey;
@@ -39,7 +39,7 @@ import java.util.stream.Stream;
  * read both the instances' status reports and the profile's layer, as only the developers' roles
  * are.
  */
-final class CoordinationState {
+public final class CoordinationState {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int REGISTRATION_BYTES_MAX = 256 << 10;
 
@@ -52,7 +52,7 @@ final class CoordinationState {
   private final AuthState auth;
   private final Instant now;
 
-  CoordinationState(MemberContext member, StoreView store, ApplicationKeys application) {
+  public CoordinationState(MemberContext member, StoreView store, ApplicationKeys application) {
     this.store = store;
     this.application = application;
     this.keys = new CoordinationKeys(application.root(), application.application());
@@ -60,7 +60,7 @@ final class CoordinationState {
     this.now = Instant.ofEpochMilli(member.environment().wallMillis());
   }
 
-  ApplicationCoordinationResponse.Builder readAs(Caller caller) {
+  public ApplicationCoordinationResponse.Builder readAs(Caller caller) {
     auth.checkKeys(
         caller, KeyRange.prefix(ReportKey.prefixOf(application.application())), AccessKind.READ);
     Set<String> profiles = new TreeSet<>();

@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.ApplicationCreateResponse;
 import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
@@ -9,22 +9,23 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Fence;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.machine.Stage;
+import io.holdfast.server.configuration.extension.ApplicationStep;
+import io.holdfast.server.configuration.extension.EncryptionService;
+import io.holdfast.server.configuration.model.CreationRecord;
+import io.holdfast.server.configuration.model.KeySearch;
+import io.holdfast.server.configuration.model.Lifecycle;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.StatusCode;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.ApplicationGrant;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationStep;
-import io.holdfast.server.member.usecase.CreationRecord;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.Lifecycle;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.UnmaskedKeys;
 import io.holdfast.server.service.ClusterMember;
-import io.holdfast.server.service.EncryptionService;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
@@ -41,8 +42,8 @@ import java.util.function.Predicate;
  * Plans the creation of an application: finds which of its layers, roles, users and approval rules
  * are missing, and lists the writes that create them. Each object is used once.
  */
-final class Creation {
-  private final FeatureContext context;
+public final class Creation {
+  private final ManageContext context;
   private final CreationRequest request;
   private final ApplicationKeys keys;
   private final Caller caller;
@@ -55,7 +56,7 @@ final class Creation {
   private final List<Command.Put> first = new ArrayList<>();
 
   /** The approval rules that the application is to have. */
-  private List<DraftService.Rule> wantedRules = List.of();
+  private List<ApprovalRule> wantedRules = List.of();
 
   private Fence generation = Fence.NONE;
   private Fence fence = Fence.NONE;
@@ -63,7 +64,7 @@ final class Creation {
   /** Whether an earlier request has begun the creation, and none has completed it. */
   private boolean resumed;
 
-  Creation(FeatureContext context, CreationRequest request, Caller caller) {
+  public Creation(ManageContext context, CreationRequest request, Caller caller) {
     this.context = context;
     this.request = request;
     this.keys = request.keys();
@@ -74,14 +75,14 @@ final class Creation {
    * Plans the creation of the application, without writing anything. Must run in a {@code
    * ClientWork} task, which limits its memory and CPU time.
    */
-  Creation plan(StoreView store, List<ClusterMember> members) {
+  public Creation plan(StoreView store, List<ClusterMember> members) {
     AuthState auth = context.member().applier().auth();
     checkPermissions(auth);
-    List<DraftService.Rule> rules = extension(DraftService.class).rules(store, caller);
+    List<ApprovalRule> rules = context.drafts().rulesOf(store, caller, keys);
     wantedRules = request.rulesBeside(rules);
     boolean hasKeys = anyKey(store, key -> true);
     boolean hasValues = hasKeys && anyKey(store, key -> !key.endsWith("/"));
-    Optional<CreationRecord> recorded = recordOf(store);
+    Optional<CreationRecord> recorded = CreationRecord.read(store, keys);
     response.setExisted(hasKeys || recorded.isPresent()).setAuthenticated(auth.isEnabled());
     Deletion.refuseWhileUnfinished(store, keys, findings);
     checkConflicts(auth, rules, hasValues);
@@ -127,7 +128,7 @@ final class Creation {
    * Makes the planned writes. Requests for the same creation share its marker key, so all of them
    * stop when one has completed it.
    */
-  CompletionStage<?> run(Steps runner, Requester who) {
+  public CompletionStage<?> run(Steps runner, Requester who) {
     CompletionStage<Fence> begun =
         first.isEmpty()
             ? CompletableFuture.completedStage(fence)
@@ -152,7 +153,7 @@ final class Creation {
    * Whether this plan may replace one that a concurrent creation has superseded. It may not once
    * that creation is complete, because what is missing then may have been removed on purpose.
    */
-  boolean continues(Creation superseded) {
+  public boolean continues(Creation superseded) {
     return generation.equals(superseded.generation)
         && (resumed || (first.isEmpty() && steps.isEmpty()));
   }
@@ -161,7 +162,7 @@ final class Creation {
    * Returns the asynchronous checks to run before the first write, such as verifying a password.
    * They change nothing, and only add errors or warnings to {@link #findings}.
    */
-  List<ApplicationStep> checks() {
+  public List<ApplicationStep> checks() {
     return checks;
   }
 
@@ -169,7 +170,7 @@ final class Creation {
     return steps;
   }
 
-  Findings findings() {
+  public Findings findings() {
     return findings;
   }
 
@@ -177,14 +178,10 @@ final class Creation {
    * Builds the response. Call it once, after {@link #checks} and, unless this is a preview, {@link
    * #run} have completed.
    */
-  ApplicationCreateResponse.Builder response() {
+  public ApplicationCreateResponse.Builder response() {
     return response
         .addAllFindings(findings.all())
         .addAllUsers(request.layout().users(context.member().applier().auth(), caller));
-  }
-
-  private <T> T extension(Class<T> type) {
-    return context.useCases().extensions().get(type);
   }
 
   /**
@@ -204,23 +201,22 @@ final class Creation {
   }
 
   private boolean anyKey(StoreView store, Predicate<String> wanted) {
-    boolean[] found = {false};
-    for (String prefix : keys.ownPrefixes()) {
-      store.forEach(
-          KeyRange.prefix(prefix),
-          false,
-          pair -> found[0] |= wanted.test(Key.of(pair.key()).toString()));
-    }
-    return found[0];
+    return keys.ownPrefixes().stream()
+        .anyMatch(
+            own ->
+                KeySearch.first(
+                        store,
+                        KeyRange.prefix(own),
+                        false,
+                        pair -> wanted.test(Key.of(pair.key()).toString()))
+                    .isPresent());
   }
 
   static boolean exists(StoreView store, Key key) {
-    boolean[] found = {false};
-    store.forEach(KeyRange.single(key), false, pair -> found[0] = true);
-    return found[0];
+    return Lifecycle.modRevision(store, key) > 0;
   }
 
-  private void checkConflicts(AuthState auth, List<DraftService.Rule> rules, boolean hasValues) {
+  private void checkConflicts(AuthState auth, List<ApprovalRule> rules, boolean hasValues) {
     if (!auth.isEnabled()) {
       if (!request.credentials().isEmpty() || !request.rules().isEmpty()) {
         findings.refuse(
@@ -237,9 +233,12 @@ final class Creation {
           "the application " + keys.application() + " already exists",
           "Choose another name, or give it roles and users with holdfast application create --adopt.");
     }
-    for (DraftService.Rule wanted : request.rules()) {
+    for (ApprovalRule wanted : request.rules()) {
       if (rules.stream()
-          .anyMatch(one -> one.prefix().equals(wanted.prefix()) && !one.equals(wanted))) {
+          .anyMatch(
+              one ->
+                  one.prefix().equals(wanted.prefix())
+                      && !one.approverRole().equals(wanted.approverRole()))) {
         findings.refuse(
             Kind.CONFLICT,
             wanted.prefix() + " already has an approval rule with other approvers",
@@ -266,7 +265,7 @@ final class Creation {
 
   private void encrypt(StoreView store, boolean hasValues) {
     if (!Descriptions.encryptionOf(context.member(), keys).equals(Descriptions.ENCRYPTED)) {
-      EncryptionService encryption = extension(EncryptionService.class);
+      EncryptionService encryption = context.encryption().get();
       checks.add(
           who ->
               encryption.check().thenApply(passed -> true).exceptionally(this::refuseEncryption));
@@ -298,15 +297,6 @@ final class Creation {
     throw new CompletionException(Causes.unwrap(failure));
   }
 
-  private Optional<CreationRecord> recordOf(StoreView store) {
-    List<CreationRecord> found = new ArrayList<>();
-    store.forEach(
-        KeyRange.single(CreationRecord.keyOf(keys)),
-        true,
-        pair -> CreationRecord.decode(pair.value()).ifPresent(found::add));
-    return found.stream().findFirst();
-  }
-
   /**
    * Plans the first transaction. It writes the record even if that stays the same, because the
    * record's revision tells this creation from earlier ones.
@@ -331,7 +321,7 @@ final class Creation {
    * already has values, an approval rule or another list, because {@code holdfast application use}
    * must then check the effect and may need an approval.
    */
-  private void useSharedLayers(StoreView store, List<DraftService.Rule> rules, boolean hasValues) {
+  private void useSharedLayers(StoreView store, List<ApprovalRule> rules, boolean hasValues) {
     LayerChecks layers = new LayerChecks(context, store, caller, findings);
     List<String> recorded = new NamedLayers(store).recordOf(keys).uses();
     if (!recorded.equals(keys.uses())) {
@@ -360,13 +350,13 @@ final class Creation {
    * console, and is not a property.
    */
   private void createLayer(
-      StoreView store, String layer, List<DraftService.Rule> rules, List<ApplicationStep> layers) {
+      StoreView store, String layer, List<ApprovalRule> rules, List<ApplicationStep> layers) {
     if (exists(store, Key.of(layer))) {
       return;
     }
     if (rules.stream()
         .filter(rule -> !wantedRules.contains(rule))
-        .map(DraftService.Rule::prefix)
+        .map(ApprovalRule::prefix)
         .anyMatch(prefix -> layer.startsWith(prefix) || keys.target().startsWith(prefix))) {
       response.addNotes(
           "An approval rule covers " + layer + ", so it has no key until it has a value.");
@@ -389,21 +379,27 @@ final class Creation {
    * exist before the layers that it protects and the users that it restricts.
    */
   private void grantAccess(
-      StoreView store,
-      AuthState auth,
-      List<DraftService.Rule> existing,
-      List<ApplicationStep> layers) {
+      StoreView store, AuthState auth, List<ApprovalRule> existing, List<ApplicationStep> layers) {
     AccessCreation access = new AccessCreation(context, request, auth, this);
     if (!request.given().getSkipRoles()) {
       access.addRoles();
     }
-    for (DraftService.Rule rule : wantedRules) {
-      if (!existing.contains(rule)) {
+    for (ApprovalRule rule : wantedRules) {
+      Optional<ApprovalRule> stored =
+          existing.stream().filter(one -> one.prefix().equals(rule.prefix())).findFirst();
+      if (stored.isEmpty()) {
         add(
             "approval rule " + rule.prefix(),
-            who -> extension(DraftService.class).requireApproval(who.caller(), rule));
+            who -> context.drafts().requireApproval(who.caller(), rule));
       }
-      note("Changes under " + rule.prefix() + " need approval.");
+      List<Stage> stages = stored.orElse(rule).policy().stages();
+      note(
+          "Changes under "
+              + rule.prefix()
+              + " need approval"
+              + (stages.isEmpty()
+                  ? "."
+                  : ", and are rolled out in the stages " + Stage.format(stages) + "."));
     }
     steps.addAll(layers);
     if (!request.given().getSkipRoles()) {

@@ -1,13 +1,13 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.ApplicationCreateRequest;
 import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.api.holdfastpb.InstanceCredentials;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.input.ApplicationGrant;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.NamedLayers;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param credentials the instances' credentials by profile; profiles that are active together, such
  *     as {@code prod+mysql}, use the first one's entry
  */
-record CreationRequest(
+public record CreationRequest(
     ApplicationCreateRequest given,
     Layout layout,
     boolean spring,
@@ -36,7 +36,7 @@ record CreationRequest(
   private static final Pattern ACCOUNT = Pattern.compile("[a-z0-9-]{1,63}/[a-z0-9.-]{1,253}");
 
   /** Validates a request. Returns empty if it is invalid, and adds the reasons to the findings. */
-  static Optional<CreationRequest> of(ApplicationCreateRequest given, Findings findings) {
+  public static Optional<CreationRequest> of(ApplicationCreateRequest given, Findings findings) {
     List<List<String>> groups =
         given.getProfilesList().stream()
             .distinct()
@@ -75,7 +75,7 @@ record CreationRequest(
    * Returns this request or, if it lists no shared layers, a copy with the shared layers that the
    * store has recorded for the application.
    */
-  CreationRequest orRecordedUses(StoreView store) {
+  public CreationRequest orRecordedUses(StoreView store) {
     return given.getSharedLayersCount() > 0
         ? this
         : new CreationRequest(
@@ -173,13 +173,13 @@ record CreationRequest(
     return layout.keys();
   }
 
-  List<DraftService.Rule> rules() {
+  List<ApprovalRule> rules() {
     String role = given.getSkipRoles() ? "" : layout.role("", ApplicationGrant.Kind.APPROVER);
     return given.getApprovalProfilesList().stream()
         .distinct()
         .flatMap(profile -> layout.group(profile).stream())
         .distinct()
-        .map(profile -> new DraftService.Rule(keys().layer(profile), role))
+        .map(profile -> new ApprovalRule(keys().layer(profile), role, ApprovalRule.Policy.CANARY))
         .toList();
   }
 
@@ -187,19 +187,20 @@ record CreationRequest(
    * Returns the requested rules, and one for each profile that joins the group of a profile with a
    * stored rule.
    */
-  List<DraftService.Rule> rulesBeside(List<DraftService.Rule> stored) {
-    Map<String, DraftService.Rule> known = new HashMap<>();
+  List<ApprovalRule> rulesBeside(List<ApprovalRule> stored) {
+    Map<String, ApprovalRule> known = new HashMap<>();
     stored.forEach(rule -> known.put(rule.prefix(), rule));
-    Map<String, DraftService.Rule> wanted = new LinkedHashMap<>();
+    Map<String, ApprovalRule> wanted = new LinkedHashMap<>();
     rules().forEach(rule -> wanted.put(rule.prefix(), rule));
     for (List<String> group : layout.groups()) {
-      DraftService.Rule first = known.get(keys().layer(group.get(0)));
+      ApprovalRule first = known.get(keys().layer(group.get(0)));
       group.stream()
           .map(keys()::layer)
           .filter(layer -> first != null && !known.containsKey(layer))
           .forEach(
               layer ->
-                  wanted.putIfAbsent(layer, new DraftService.Rule(layer, first.approverRole())));
+                  wanted.putIfAbsent(
+                      layer, new ApprovalRule(layer, first.approverRole(), first.policy())));
     }
     return List.copyOf(wanted.values());
   }

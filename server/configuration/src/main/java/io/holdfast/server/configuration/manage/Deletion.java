@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.ApplicationDeleteResponse;
 import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
@@ -9,25 +9,25 @@ import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Fence;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Identity;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
+import io.holdfast.server.configuration.extension.ApplicationDeletion.Stage;
+import io.holdfast.server.configuration.extension.ApplicationStep;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.CreationRecord;
+import io.holdfast.server.configuration.model.Lifecycle;
+import io.holdfast.server.configuration.model.NamedLayers;
+import io.holdfast.server.configuration.model.StoredJson;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.ApplicationDeletion.Stage;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
-import io.holdfast.server.member.usecase.ApplicationStep;
-import io.holdfast.server.member.usecase.CreationRecord;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.Lifecycle;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.reserved.UnmaskedKeys;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.Extensions;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
@@ -50,20 +50,17 @@ import java.util.stream.Stream;
  * @param parts collects the steps of the deletion
  * @param findings collects the errors and warnings for the response
  */
-record Deletion(FeatureContext context, Fence fence, ApplicationDeletion parts, Findings findings) {
+public record Deletion(
+    ManageContext context, Fence fence, ApplicationDeletion parts, Findings findings) {
   /**
    * Plans the deletion of an application, without writing anything. Must run in a {@code
    * ClientWork} task, which limits its memory and CPU time.
    */
-  static Deletion plan(FeatureContext context, ApplicationDeletion parts) {
+  public static Deletion plan(ManageContext context, ApplicationDeletion parts) {
     ApplicationKeys keys = parts.application();
-    Extensions extensions = context.useCases().extensions();
     KeyValueService store = context.useCases().keyValues();
-    extensions.all(ApplicationDeletion.Part.class).forEach(part -> part.addTo(parts));
-    List<DraftService.Rule> rules =
-        extensions.get(DraftService.class).rules(parts.store(), parts.caller()).stream()
-            .filter(rule -> rule.concerns(keys))
-            .toList();
+    context.deletionParts().forEach(part -> part.addTo(parts));
+    List<ApprovalRule> rules = context.drafts().rulesOf(parts.store(), parts.caller(), keys);
     boolean recorded =
         Stream.of(
                 CreationRecord.keyOf(keys),
@@ -80,7 +77,10 @@ record Deletion(FeatureContext context, Fence fence, ApplicationDeletion parts, 
     List<ApplicationKeys> readers =
         users.known().isEmpty()
             ? named.readers(keys).stream()
-                .filter(one -> named.unlistedInstances(keys, one) > 0)
+                .filter(
+                    one ->
+                        !named.users(keys).contains(one)
+                            && context.drafts().isRead(parts.store(), keys, one))
                 .toList()
             : List.of();
     Findings findings = new Findings();
@@ -124,7 +124,7 @@ record Deletion(FeatureContext context, Fence fence, ApplicationDeletion parts, 
   }
 
   /** Deletes the application, and supersedes all earlier operations on it. */
-  CompletionStage<?> run(Steps steps, Requester requester) {
+  public CompletionStage<?> run(Steps steps, Requester requester) {
     Steps.requireClient(requester);
     Requester who = requester.with(Exemption.OF_DELETION);
     Requester planned = who.fenced(fence);
@@ -185,7 +185,12 @@ record Deletion(FeatureContext context, Fence fence, ApplicationDeletion parts, 
     List<Operation> writes = new ArrayList<>();
     Stream.of(CreationRecord.keyOf(keys), Lifecycle.creationOf(keys), Lifecycle.deletionOf(keys))
         .forEach(key -> writes.add(new Command.DeleteRange(KeyRange.single(key), false)));
-    writes.add(Command.Put.of(Lifecycle.generationOf(keys), new byte[0]));
+    Lifecycle.Deleted deleted =
+        new Lifecycle.Deleted(
+            Identity.of(who.caller()).name(),
+            context.member().environment().wallMillis(),
+            who.annotation().message());
+    writes.add(Command.Put.of(Lifecycle.generationOf(keys), StoredJson.write(deleted)));
     return Steps.write(context, who, List.of(), writes);
   }
 
@@ -212,7 +217,7 @@ record Deletion(FeatureContext context, Fence fence, ApplicationDeletion parts, 
    * draft.
    */
   private static void addKeys(
-      ApplicationDeletion parts, KeyValueService store, List<DraftService.Rule> rules) {
+      ApplicationDeletion parts, KeyValueService store, List<ApprovalRule> rules) {
     ApplicationKeys keys = parts.application();
     Map<String, Integer> values = new TreeMap<>();
     boolean hasFolders = false;
@@ -270,7 +275,7 @@ record Deletion(FeatureContext context, Fence fence, ApplicationDeletion parts, 
    * Builds the response. Call it once, after the deletion's writes (if any) have run, because they
    * may add warnings.
    */
-  ApplicationDeleteResponse.Builder response() {
+  public ApplicationDeleteResponse.Builder response() {
     ApplicationDeleteResponse.Builder response = ApplicationDeleteResponse.newBuilder();
     if (findings.all().stream().noneMatch(one -> one.getKind() == Kind.NOT_FOUND)) {
       response.addAllParts(parts.descriptions()).addParts("history");

@@ -1,27 +1,29 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
+import com.google.common.collect.Lists;
 import io.holdfast.api.holdfastpb.ApplicationDescribeResponse;
 import io.holdfast.api.holdfastpb.ApplicationFinding;
 import io.holdfast.api.holdfastpb.ApplicationInfo;
 import io.holdfast.api.holdfastpb.ApplicationListResponse;
+import io.holdfast.api.holdfastpb.ApplicationProtection;
 import io.holdfast.api.holdfastpb.InstanceCredentials;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Role;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Link;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.ApplicationDirectory.Origin;
+import io.holdfast.server.configuration.model.Lifecycle;
 import io.holdfast.server.input.ApplicationGrant;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
-import io.holdfast.server.member.usecase.ApplicationDirectory.Origin;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.Lifecycle;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.PrefixIndex;
 import io.holdfast.server.service.ClusterMember;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -35,25 +37,26 @@ import java.util.TreeSet;
  * Lists and describes the applications that one caller is allowed to see. Use it in a {@code
  * ClientWork} task, which limits its memory and CPU time.
  */
-final class Descriptions {
+public final class Descriptions {
   static final String ENCRYPTED = "application";
 
   private static final long ITEM_BYTES = 500;
 
-  private final FeatureContext context;
+  private final ManageContext context;
   private final StoreView store;
   private final MemberContext member;
   private final Caller caller;
   private final ApplicationDirectory directory;
-  private final List<DraftService.Rule> rules;
+  private final PrefixIndex<ApprovalRule> rules;
 
-  Descriptions(FeatureContext context, StoreView store, Caller caller) {
+  public Descriptions(ManageContext context, StoreView store, Caller caller) {
     this.context = context;
     this.store = store;
     this.member = context.member();
     this.caller = caller;
     this.directory = context.directory(store, caller);
-    this.rules = context.useCases().extensions().get(DraftService.class).rules(store, caller);
+    this.rules =
+        new PrefixIndex<>(context.drafts().rules(store, caller), rule -> List.of(rule.prefix()));
   }
 
   /**
@@ -71,7 +74,7 @@ final class Descriptions {
         : "none";
   }
 
-  ApplicationListResponse.Builder list(Optional<String> prefix) {
+  public ApplicationListResponse.Builder list(Optional<String> prefix) {
     ApplicationListResponse.Builder response = ApplicationListResponse.newBuilder();
     Set<String> roots =
         prefix
@@ -97,7 +100,12 @@ final class Descriptions {
     for (Origin origin : List.of(Origin.CREATION, Origin.SCHEMAS, Origin.INSTANCES)) {
       profiles.addAll(directory.profiles(keys, origin));
     }
-    WorkMeter.spend(rules.size());
+    List<ApprovalRule> own =
+        keys.ownPrefixes().stream()
+            .flatMap(prefix -> rules.overlapping(KeyRange.prefix(prefix)).stream())
+            .filter(rule -> rule.concerns(keys))
+            .distinct()
+            .toList();
     ApplicationDirectory.Users users = directory.users(keys);
     return ApplicationInfo.newBuilder()
         .setPrefix(keys.root())
@@ -106,13 +114,18 @@ final class Descriptions {
         .addAllSharedLayers(directory.resolve(keys).uses())
         .addAllUsedBy(users.known().stream().map(ApplicationKeys::application).toList())
         .setUsedByOthers(users.others())
-        .addAllApprovalRules(
-            rules.stream()
-                .filter(rule -> rule.concerns(keys))
-                .map(DraftService.Rule::prefix)
-                .toList())
-        .addAllProtections(Protections.of(keys, rules))
+        .addAllApprovalRules(Lists.transform(own, ApprovalRule::prefix))
+        .addAllProtections(Lists.transform(own, rule -> protection(keys, rule)))
         .setEncryption(mayReadSome(keys) ? encryptionOf(member, keys) : "none")
+        .build();
+  }
+
+  /** Says which profile a rule covers, and whether it covers only some properties. */
+  private static ApplicationProtection protection(ApplicationKeys keys, ApprovalRule rule) {
+    return ApplicationProtection.newBuilder()
+        .setRule(rule.prefix())
+        .setProfile(keys.profileOf(rule.prefix()).orElse(""))
+        .setPartial(keys.ownLayerOf(rule.prefix()).isPresent())
         .build();
   }
 
@@ -122,7 +135,7 @@ final class Descriptions {
         .anyMatch(own -> auth.allowsSome(caller, KeyRange.prefix(own), AccessKind.READ));
   }
 
-  ApplicationDescribeResponse.Builder describe(
+  public ApplicationDescribeResponse.Builder describe(
       ApplicationKeys keys, boolean spring, String caFile, List<ClusterMember> members) {
     AuthState auth = member.applier().auth();
     ApplicationInfo info = infoOf(keys);
@@ -135,7 +148,7 @@ final class Descriptions {
     ApplicationDescribeResponse.Builder response =
         ApplicationDescribeResponse.newBuilder()
             .setApplication(info)
-            .setExists(directory.applications(keys.root()).contains(keys.application()))
+            .setExists(directory.has(keys))
             .addAllUsers(auth.isEnabled() ? layout.users(auth, caller) : List.of())
             .addAllRoles(auth.isRoot(caller) ? rolesOf(keys, auth) : List.of());
     new Settings(
@@ -151,16 +164,17 @@ final class Descriptions {
       response.setExists(true);
     }
     new LayerChecks(context, store, caller, findings).warn(resolved);
-    new NamedLayers(store)
-        .recordOf(keys)
-        .proposal()
-        .filter(any -> mayReadSome(keys))
+    context
+        .drafts()
+        .waitingList(store, keys)
+        .filter(one -> !one.draft().isRejected() && mayReadSome(keys))
         .ifPresent(
             one ->
                 response
                     .getProposalBuilder()
                     .addAllSharedLayers(one.uses())
-                    .setAuthor(one.author()));
+                    .setAuthor(one.draft().draft().author())
+                    .setRollout(Link.to(one.draft()).reference()));
     return response.addAllFindings(findings.all());
   }
 
@@ -217,11 +231,14 @@ final class Descriptions {
   }
 
   private static List<String> rolesOf(ApplicationKeys keys, AuthState auth) {
+    KeyRange base = KeyRange.prefix(keys.target());
+    KeyRange profiles = KeyRange.prefix(keys.profilesPrefix());
     return auth.roles().values().stream()
         .filter(
             role ->
                 role.permissions().stream()
-                    .anyMatch(one -> AccessDeletion.isWithin(one, keys.ownPrefixes())))
+                    .anyMatch(
+                        one -> base.containsAll(one.range()) || profiles.containsAll(one.range())))
         .map(Role::name)
         .toList();
   }

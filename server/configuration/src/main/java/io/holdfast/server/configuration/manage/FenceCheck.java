@@ -1,15 +1,16 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.Fence;
+import io.holdfast.server.configuration.model.Lifecycle;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
-import io.holdfast.server.member.usecase.Lifecycle;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Response;
 import java.util.List;
@@ -20,9 +21,9 @@ import java.util.concurrent.CompletionStage;
  * Enforces the {@link Fence} of a write's caller, whichever feature makes the write and whatever
  * its command is. A write of a superseded operation fails with APPLICATION_CONFLICT.
  */
-record FenceCheck(MemberContext member) {
+public record FenceCheck(MemberContext member) {
   /** Refuses a superseded write before other checks act on it, such as by ending a rollout. */
-  CompletionStage<Response<CommandResult>> admit(WriteRequest write, WriteCheck.Next next) {
+  public CompletionStage<Response<CommandResult>> admit(WriteRequest write, WriteCheck.Next next) {
     Fence fence = write.requester().fence();
     if (!fence.equals(Fence.NONE)) {
       verify(fence);
@@ -34,7 +35,8 @@ record FenceCheck(MemberContext member) {
    * Adds the precondition with which all members refuse the write if it is superseded before it is
    * applied. A precondition does not outlast a compaction, so each write gets its own.
    */
-  CompletionStage<Response<CommandResult>> propose(WriteRequest write, WriteCheck.Next next) {
+  public CompletionStage<Response<CommandResult>> propose(
+      WriteRequest write, WriteCheck.Next next) {
     Fence fence = write.requester().fence();
     if (fence.equals(Fence.NONE)) {
       return next.proceed(write);
@@ -44,7 +46,7 @@ record FenceCheck(MemberContext member) {
     return next.proceed(write.onlyIf(Precondition.unchanged(keys, revision)))
         .exceptionallyCompose(
             failure -> {
-              if (Steps.is(failure, EtcdError.PRECONDITION_FAILED)) {
+              if (StoreErrors.is(failure, EtcdError.PRECONDITION_FAILED)) {
                 verify(fence);
                 if (revision < member.store().compactRevision()) {
                   return propose(write, next);

@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
@@ -13,7 +13,7 @@ import java.util.List;
  * Collects the errors (refusals) and warnings of one request, such as the creation of an
  * application. Not thread-safe: the request's tasks add to it one after another.
  */
-final class Findings {
+public final class Findings {
   private static final int QUOTED_CHARS_MAX = 120;
 
   private final List<ApplicationFinding> all = new ArrayList<>();
@@ -22,7 +22,7 @@ final class Findings {
     add(kind, true, message, remedy);
   }
 
-  void invalid(String what, String value, String remedy) {
+  public void invalid(String what, String value, String remedy) {
     refuse(Kind.INVALID, "invalid " + what + ": \"" + quoted(value) + "\"", remedy);
   }
 
@@ -41,7 +41,7 @@ final class Findings {
   }
 
   /** Truncates user input for an error message, which must fit in a gRPC status. */
-  static String quoted(String text) {
+  public static String quoted(String text) {
     return Ascii.truncate(
         CharMatcher.javaIsoControl().replaceFrom(text, ' '), QUOTED_CHARS_MAX, "...");
   }
@@ -50,12 +50,12 @@ final class Findings {
     return all.stream().anyMatch(ApplicationFinding::getRefusal);
   }
 
-  List<ApplicationFinding> all() {
+  public List<ApplicationFinding> all() {
     return List.copyOf(all);
   }
 
   /** Throws a {@link StoreException} for the first error, if there is one. Warnings are ignored. */
-  void requireNone() {
+  public void requireNone() {
     for (ApplicationFinding one : all) {
       if (one.getRefusal()) {
         throw new StoreException(

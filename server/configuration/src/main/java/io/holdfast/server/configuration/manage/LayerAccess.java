@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
@@ -10,10 +10,9 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Role;
+import io.holdfast.server.configuration.extension.ApplicationStep;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.member.FeatureContext;
-import io.holdfast.server.member.usecase.ApplicationStep;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Requester;
@@ -33,7 +32,8 @@ import java.util.stream.Collectors;
  * of the shared layer {@code db}. A role belongs to the application only if it has a permission on
  * the application's instance reports.
  */
-record LayerAccess(FeatureContext context, ApplicationKeys application, ApplicationKeys layer) {
+public record LayerAccess(
+    ManageContext context, ApplicationKeys application, ApplicationKeys layer) {
   private AuthState auth() {
     return context.member().applier().auth();
   }
@@ -72,7 +72,7 @@ record LayerAccess(FeatureContext context, ApplicationKeys application, Applicat
   }
 
   List<Role> roles() {
-    return auth().roles().values().stream()
+    return context.roles().near(auth(), application.ownPrefixes()).stream()
         .filter(role -> applicationsOf(role).contains(application.application()))
         .filter(
             role ->
@@ -84,14 +84,10 @@ record LayerAccess(FeatureContext context, ApplicationKeys application, Applicat
   private static Set<String> applicationsOf(Role role) {
     WorkMeter.spend(role.permissions().size());
     return role.permissions().stream()
-        .map(LayerAccess::start)
+        .map(AccessDeletion::start)
         .filter(start -> start.startsWith(ReportKey.PREFIX))
         .map(start -> start.substring(ReportKey.PREFIX.length()).split("/", 2)[0])
         .collect(Collectors.toSet());
-  }
-
-  private static String start(Permission permission) {
-    return Key.of(permission.range().start()).toString();
   }
 
   /**
@@ -106,8 +102,8 @@ record LayerAccess(FeatureContext context, ApplicationKeys application, Applicat
           .filter(
               one ->
                   one.kind().allows(AccessKind.READ)
-                      && one.range().equals(KeyRange.prefix(start(one))))
-          .flatMap(one -> corresponding(application, layer, start(one)).stream())
+                      && one.range().equals(KeyRange.prefix(AccessDeletion.start(one))))
+          .flatMap(one -> corresponding(application, layer, AccessDeletion.start(one)).stream())
           .filter(
               prefix ->
                   role.permissions().stream()
@@ -117,6 +113,11 @@ record LayerAccess(FeatureContext context, ApplicationKeys application, Applicat
                                   && one.range().containsAll(KeyRange.prefix(prefix))))
           .forEach(prefix -> wanted.put(prefix, AccessKind.READ));
       if (!wanted.isEmpty()) {
+        Key list = NamedLayers.listOf(application);
+        if (role.permissions().stream()
+            .noneMatch(one -> one.kind().allows(AccessKind.READ) && one.range().contains(list))) {
+          wanted.put(list.toString(), AccessKind.READ);
+        }
         missing.put(role.name(), AccessCreation.missing(role.permissions(), wanted));
       }
     }

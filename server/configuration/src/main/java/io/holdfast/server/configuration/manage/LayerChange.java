@@ -1,26 +1,25 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Fence;
+import io.holdfast.server.configuration.change.Present;
+import io.holdfast.server.configuration.change.usecase.DraftService;
+import io.holdfast.server.configuration.extension.ApplicationStep;
+import io.holdfast.server.configuration.model.CreationRecord;
+import io.holdfast.server.configuration.model.LayerRecord;
+import io.holdfast.server.configuration.model.Lifecycle;
+import io.holdfast.server.configuration.model.NamedLayers;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationStep;
-import io.holdfast.server.member.usecase.CreationRecord;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.LayerRecord;
-import io.holdfast.server.member.usecase.Lifecycle;
-import io.holdfast.server.member.usecase.ListChange;
-import io.holdfast.server.member.usecase.NamedLayers;
-import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -35,7 +34,7 @@ final class LayerChange {
   private static final int ATTEMPTS_MAX = 10;
   private static final int GRANTED_MAX = 100;
 
-  private final FeatureContext context;
+  private final ManageContext context;
   private final StoreView store;
   private final ApplicationKeys application;
   private final Findings findings = new Findings();
@@ -47,7 +46,9 @@ final class LayerChange {
   /** The writes that record a grant before it is made, so that a deletion can always revoke it. */
   private final List<Operation> grants = new ArrayList<>();
 
+  private boolean supersedes;
   private Fence fence;
+  private Optional<ApplicationStep> last = Optional.empty();
 
   /** A planned update of the shared layers, and the API response that describes it. */
   record Planned<T>(LayerChange change, T response) {}
@@ -56,7 +57,7 @@ final class LayerChange {
    * Starts planning an update. Planning reads the store, so it must run in a {@code ClientWork}
    * task, which limits its memory and CPU time.
    */
-  LayerChange(FeatureContext context, StoreView store, ApplicationKeys application) {
+  LayerChange(ManageContext context, StoreView store, ApplicationKeys application) {
     this.context = context;
     this.store = store;
     this.application = application;
@@ -74,12 +75,6 @@ final class LayerChange {
     return parts;
   }
 
-  private void unlessChanged(Key key) {
-    long revision = Lifecycle.modRevision(store, key);
-    conditions.add(
-        Compare.number(KeyRange.single(key), Compare.Target.MOD, Compare.Relation.EQUAL, revision));
-  }
-
   /**
    * Adds conditions to the transaction that makes the application use the shared layer {@code
    * layer}. They make it fail if that layer is being deleted concurrently. They also make it fail
@@ -87,7 +82,7 @@ final class LayerChange {
    */
   void adding(ApplicationKeys layer) {
     Stream.of(NamedLayers.keyOf(layer), Lifecycle.deletionOf(layer), CreationRecord.keyOf(layer))
-        .forEach(this::unlessChanged);
+        .forEach(key -> conditions.add(Present.unchanged(key, Lifecycle.modRevision(store, key))));
     conditions.add(
         Compare.number(
             NamedLayers.usersOf(application), Compare.Target.CREATE, Compare.Relation.EQUAL, 0));
@@ -97,6 +92,11 @@ final class LayerChange {
     fence = fence.and(Lifecycle.untilDeleted(store, layer));
     parts.addAll(descriptions);
     roles.addAll(steps);
+  }
+
+  /** Has the record written even if it is unchanged, so that earlier unfinished requests fail. */
+  void supersedeOthers() {
+    supersedes = true;
   }
 
   void store(LayerRecord next) {
@@ -112,14 +112,14 @@ final class LayerChange {
     if (!granting.equals(present)) {
       grants.addAll(records.replacing(application, granting));
     }
-    if (!next.equals(granting)) {
+    if (!next.equals(granting) || supersedes) {
       writes.addAll(records.replacing(application, next));
     }
   }
 
-  /** Records the change of the list of shared layers in the application's history. */
-  void log(ListChange change) {
-    writes.addAll(new NamedLayers(store).logging(application, change));
+  /** Sets the step that follows the grants, such as creating the draft of a new list. */
+  void endWith(ApplicationStep step) {
+    last = Optional.of(step);
   }
 
   /**
@@ -130,14 +130,14 @@ final class LayerChange {
    * @param planner computes the update in a {@code ClientWork} task
    */
   static <T> CompletionStage<T> run(
-      FeatureContext context,
+      ManageContext context,
       Requester who,
       boolean preview,
       BiFunction<Requester, StoreView, Planned<T>> planner) {
     return attempt(context, who, preview, planner, ATTEMPTS_MAX)
         .exceptionallyCompose(
             failure ->
-                Steps.is(failure, EtcdError.APPLICATION_CONFLICT)
+                StoreErrors.is(failure, EtcdError.APPLICATION_CONFLICT)
                     ? plan(context, who, planner)
                         .thenCompose(
                             again ->
@@ -148,11 +148,11 @@ final class LayerChange {
   }
 
   private boolean isDone() {
-    return !findings.hasRefusal() && roles.isEmpty() && writes.isEmpty();
+    return !findings.hasRefusal() && roles.isEmpty() && writes.isEmpty() && last.isEmpty();
   }
 
   private static <T> CompletionStage<Planned<T>> plan(
-      FeatureContext context, Requester who, BiFunction<Requester, StoreView, Planned<T>> planner) {
+      ManageContext context, Requester who, BiFunction<Requester, StoreView, Planned<T>> planner) {
     return new Steps(context.useCases().auth())
         .run(
             who,
@@ -164,7 +164,7 @@ final class LayerChange {
   }
 
   private static <T> CompletionStage<T> attempt(
-      FeatureContext context,
+      ManageContext context,
       Requester who,
       boolean preview,
       BiFunction<Requester, StoreView, Planned<T>> planner,
@@ -205,6 +205,11 @@ final class LayerChange {
                     ? steps
                         .run(who.fenced(fence), roles)
                         .thenCompose(done -> write(steps, who, writes))
+                    : CompletableFuture.completedStage(false))
+        .thenCompose(
+            written ->
+                written
+                    ? steps.run(who.fenced(fence), last.stream().toList()).thenApply(done -> true)
                     : CompletableFuture.completedStage(false));
   }
 
@@ -212,7 +217,7 @@ final class LayerChange {
     if (operations.isEmpty()) {
       return CompletableFuture.completedStage(true);
     }
-    DraftService drafts = context.useCases().extensions().get(DraftService.class);
+    DraftService drafts = context.drafts();
     return steps
         .run(
             who.fenced(fence),

@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -6,12 +6,10 @@ import io.holdfast.formats.text.ShortList;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.member.FeatureContext;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.Lifecycle;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.Lifecycle;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.List;
 
@@ -22,14 +20,14 @@ import java.util.List;
 final class LayerChecks {
   private static final int NAMED_MAX = 10;
 
-  private final FeatureContext context;
+  private final ManageContext context;
   private final StoreView store;
   private final Caller caller;
   private final ApplicationDirectory directory;
   private final NamedLayers records;
   private final Findings findings;
 
-  LayerChecks(FeatureContext context, StoreView store, Caller caller, Findings findings) {
+  LayerChecks(ManageContext context, StoreView store, Caller caller, Findings findings) {
     this.context = context;
     this.store = store;
     this.caller = caller;
@@ -57,8 +55,7 @@ final class LayerChecks {
 
   /** Whether the application or layer exists, is not being deleted, and the caller may read it. */
   boolean exists(ApplicationKeys application) {
-    return directory.applications(application.root()).contains(application.application())
-        && !Creation.exists(store, Lifecycle.deletionOf(application));
+    return directory.has(application) && !Creation.exists(store, Lifecycle.deletionOf(application));
   }
 
   /**
@@ -131,12 +128,7 @@ final class LayerChecks {
             + describe(new ApplicationDirectory.Users(readers, 0))
             + " still read "
             + layer.application(),
-        "Have them deployed without it in " + ApplicationKeys.USES_SETTING + " first.");
-  }
-
-  /** Returns all approval rules, regardless of the caller's permissions. */
-  List<DraftService.Rule> rules() {
-    return context.useCases().extensions().get(DraftService.class).rules(store, Caller.CLUSTER);
+        "Wait until no rollout of a list is in progress, and holdfast config show names none as behind.");
   }
 
   /** Warns of each shared layer that lacks the encryption at rest that the application has. */
@@ -182,7 +174,6 @@ final class LayerChecks {
         warnOfAccess(access);
       }
     }
-    directory.otherLayers(application).forEach(findings::warn);
   }
 
   boolean isEncrypted(ApplicationKeys application) {

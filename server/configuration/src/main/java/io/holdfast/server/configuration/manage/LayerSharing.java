@@ -1,22 +1,21 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.ApplicationFinding.Kind;
 import io.holdfast.api.holdfastpb.ApplicationShareResponse;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.auth.Permission;
+import io.holdfast.server.configuration.model.LayerRecord;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.LayerRecord;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.service.Requester;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 
 /** Gives the roles of an application read permission on a named shared layer, or takes it back. */
-record LayerSharing(FeatureContext context, Requester who, LayerAccess access) {
-  CompletionStage<ApplicationShareResponse.Builder> run(boolean revoke, boolean preview) {
+public record LayerSharing(ManageContext context, Requester who, LayerAccess access) {
+  public CompletionStage<ApplicationShareResponse.Builder> run(boolean revoke, boolean preview) {
     return LayerChange.run(
         context,
         who,
@@ -81,7 +80,7 @@ record LayerSharing(FeatureContext context, Requester who, LayerAccess access) {
               Kind.IN_USE,
               application + " uses " + layer + ", and its instances could not start without it",
               "Have its editors remove the layer with holdfast application use first.");
-    } else if (records.unlistedInstances(access.layer(), access.application()) > 0) {
+    } else if (context.drafts().isRead(store, access.layer(), access.application())) {
       LayerChecks.refuseWhileRead(access.layer(), List.of(access.application()), change.findings());
     }
     SortedMap<String, List<Permission>> held = access.revocable(records);

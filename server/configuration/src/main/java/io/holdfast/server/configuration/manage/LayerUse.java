@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import com.google.common.base.Ascii;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
@@ -10,35 +10,33 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.usecase.DraftService;
+import io.holdfast.server.configuration.change.usecase.Status;
+import io.holdfast.server.configuration.change.usecase.StatusText;
+import io.holdfast.server.configuration.check.PlanMessages;
+import io.holdfast.server.configuration.check.PlanService;
+import io.holdfast.server.configuration.model.LayerRecord;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.grpc.PlanMessages;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.LayerRecord;
-import io.holdfast.server.member.usecase.ListChange;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.Requester;
-import io.holdfast.server.undo.Annotation;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Plans a new list of named shared layers for an application (docs/adr/0106). Each object is used
  * once.
  */
-final class LayerUse {
+public final class LayerUse {
   private static final int VIOLATIONS_MAX = 20;
   private static final int FINDING_CHARS_MAX = 450;
 
-  private final FeatureContext context;
+  private final ManageContext context;
   private final StoreView store;
   private final Requester who;
   private final AuthState auth;
@@ -50,7 +48,7 @@ final class LayerUse {
   private final ApplicationUseResponse.Builder response = ApplicationUseResponse.newBuilder();
   private LayerRecord record;
 
-  private LayerUse(FeatureContext context, StoreView store, Requester who, ApplicationKeys wanted) {
+  private LayerUse(ManageContext context, StoreView store, Requester who, ApplicationKeys wanted) {
     this.context = context;
     this.store = store;
     this.who = who;
@@ -67,8 +65,8 @@ final class LayerUse {
    * Plans a change of an application's list of shared layers and, unless it is a preview, applies
    * it. {@code wanted} is the application with its new list.
    */
-  static CompletionStage<ApplicationUseResponse.Builder> run(
-      FeatureContext context,
+  public static CompletionStage<ApplicationUseResponse.Builder> run(
+      ManageContext context,
       Requester who,
       ApplicationKeys wanted,
       boolean approve,
@@ -104,9 +102,10 @@ final class LayerUse {
         keepList(approve);
       } else {
         compare();
-        replaceList(checks.rules().stream().anyMatch(rule -> rule.concerns(after)), approve);
+        // The caller may not see every rule that applies.
+        replaceList(!context.drafts().rulesOf(store, Caller.CLUSTER, after).isEmpty(), approve);
+        warnOfOverrides();
       }
-      warnOfOverrides();
       change.store(record);
       response.setSetting(Settings.sharedLayers(after));
     }
@@ -143,37 +142,32 @@ final class LayerUse {
     if (after.uses().isEmpty()) {
       return;
     }
-    List<String> overrides =
-        context
-            .useCases()
-            .extensions()
-            .get(PlanService.class)
-            .sharedOverrides(who.caller(), store.revision(), after);
+    List<String> overrides = context.plans().sharedOverrides(who.caller(), store.revision(), after);
     overrides.stream()
         .limit(VIOLATIONS_MAX)
         .forEach(
             one ->
                 findings.warn(
-                    "a shared value is overridden: "
+                    "for a Config Server client, the source of a value can change: "
                         + Ascii.truncate(one, FINDING_CHARS_MAX, "...")));
     if (!overrides.isEmpty()) {
       findings.add(
           Kind.OTHER,
           false,
-          "a Config Server client can get the shared value instead (%d in all)"
+          "for such clients, the list replaces the order in spring.cloud.config.name, at the next start or refresh (%d in all)"
               .formatted(overrides.size()),
-          "If the application moves from such a client to the library, set the values that it needs in its own profile's layer.");
+          "To keep such a value, first set it in the application's own layer of that profile.");
     }
   }
 
   private void keepList(boolean approve) {
-    if (approve && record.proposal().isPresent()) {
+    Optional<DraftService.WaitingList> waiting = context.drafts().waitingList(store, after);
+    if (approve && waiting.isPresent()) {
       refuseOtherProposal();
-    } else if (record.proposal().isPresent()) {
+    } else if (waiting.isPresent()) {
       change.parts().add("withdrawal of the list that waits for approval");
-      record = record.using(record.uses());
+      change.endWith(current -> context.drafts().rollouts().delete(current, waiting.get().name()));
     }
-    context.directory(store, who.caller()).otherLayers(after).forEach(findings::warn);
   }
 
   private void refuseOtherProposal() {
@@ -189,11 +183,7 @@ final class LayerUse {
    */
   private void compare() {
     PlanService.UsesVerdict verdict =
-        context
-            .useCases()
-            .extensions()
-            .get(PlanService.class)
-            .ofUses(who.caller(), store.revision(), before, after);
+        context.plans().ofUses(who.caller(), store.revision(), before, after);
     response.setPlan(
         PlanMessages.response(
             ResponseHeader.newBuilder().setRevision(store.revision()).build(), verdict.plan()));
@@ -218,94 +208,66 @@ final class LayerUse {
   }
 
   private void replaceList(boolean isProtected, boolean approve) {
+    DraftService drafts = context.drafts();
     String list =
         after.uses().isEmpty()
             ? "no shared layers"
             : "shared layers " + String.join(",", after.uses());
-    if (isProtected && !approve) {
-      propose(list);
-      return;
+    boolean waits = isProtected && !approve && !who.has(Exemption.EMERGENCY);
+    Optional<DraftService.WaitingList> asked =
+        drafts.waitingList(store, after).filter(one -> one.uses().equals(after.uses()));
+    if (approve && asked.isEmpty()) {
+      refuseOtherProposal();
+    } else if (waits && !(who.caller() instanceof Caller.SignedIn)) {
+      findings.refuse(
+          Kind.OTHER,
+          "the list needs approval, so its author must be an authenticated user",
+          "Sign in, or remove the approval rule.");
     }
-    DraftService drafts = context.useCases().extensions().get(DraftService.class);
-    Optional<LayerRecord.Proposal> approved =
-        record.proposal().filter(one -> approve && one.uses().equals(after.uses()));
-    if (approve) {
-      approved.ifPresentOrElse(
-          one ->
-              drafts
-                  .objectionToUses(who.caller(), after, one)
-                  .ifPresent(why -> findings.refuse(Kind.OTHER, why, "Ask another approver.")),
-          this::refuseOtherProposal);
-    }
-    LayerRecord.Proposal own = proposal();
-    LayerRecord.Proposal asked = approved.orElse(own);
-    String message =
-        Stream.of(asked.message(), own.message())
-            .filter(one -> !one.isEmpty())
-            .distinct()
-            .collect(Collectors.joining("; "));
-    change.log(
-        new ListChange(
-            before.uses(),
-            after.uses(),
-            asked.author(),
-            approve ? own.author() : "",
-            message,
-            own.millis()));
     drafts
         .obstacleToUses(store, before, after)
+        .filter(any -> !waits || !drafts.isUpgraded())
         .ifPresent(
             why ->
                 findings.refuse(
                     Kind.IN_USE, Findings.quoted(why), "Repeat the request when that has ended."));
-    change.parts().add(list);
-    record = record.using(after.uses());
+    change.parts().add(waits ? "request for approval of " + list : list);
+    if (waits && asked.isEmpty()) {
+      change.supersedeOthers();
+    }
+    response.setNeedsApproval(waits);
+    change.endWith(
+        current ->
+            (approve
+                    ? drafts.approveList(current, asked.orElseThrow())
+                    : drafts.proposeList(current, after))
+                .thenAccept(this::describe));
+  }
+
+  private void describe(Status status) {
+    Rollout rollout = status.rollout();
+    response
+        .setNeedsApproval(status.review().needsApproval())
+        .setRollout(rollout.title() + "@" + status.draftId());
+    if (rollout.state() == Rollout.State.DRAFT) {
+      response.addNotes(rollout.title() + ": " + new StatusText(status).summary());
+      return;
+    }
     response.addNotes(
-        "Running instances keep their layers. Put the setting into application.properties, and deploy the application.");
+        "The list is %s. Follow the instances with holdfast rollout status %2$s --wait, or undo it with holdfast rollout %3$s %2$s."
+            .formatted(
+                rollout.isActive() ? "rolled out in stages" : "stored",
+                rollout.title(),
+                rollout.isActive() ? "abort" : "revert"));
     for (ApplicationKeys layer : before.named()) {
       if (!after.named().contains(layer) && auth.isEnabled()) {
         response.addNotes(
             "Its roles may still read "
                 + layer.application()
-                + ". After the deployment, the layer's owner or root ends that with "
+                + ". The layer's owner or root ends that with "
                 + new LayerAccess(context, after, layer).command()
                 + " --revoke.");
       }
-    }
-  }
-
-  /**
-   * Creates the record that asks for approval of the application's new list of shared layers, with
-   * the signed-in caller (if any) as its author.
-   */
-  private LayerRecord.Proposal proposal() {
-    Optional<Caller.SignedIn> author =
-        who.caller() instanceof Caller.SignedIn known ? Optional.of(known) : Optional.empty();
-    return new LayerRecord.Proposal(
-        after.uses(),
-        author.map(Caller.SignedIn::user).orElse(""),
-        author.map(Caller.SignedIn::subject).orElse(""),
-        Ascii.truncate(who.annotation().message(), Annotation.MESSAGE_CHARS_MAX, "..."),
-        context.member().environment().wallMillis());
-  }
-
-  private void propose(String list) {
-    if (who.has(Exemption.EMERGENCY)) {
-      findings.refuse(
-          Kind.OTHER,
-          "the approval of a list cannot be skipped, because the list takes effect only with a deployment",
-          "Set the values in the application's own layer instead.");
-    } else if (who.caller() instanceof Caller.SignedIn) {
-      LayerRecord.Proposal own = proposal();
-      // Keep an identical pending proposal, so that repeating the request sends no second webhook.
-      record = record.proposing(record.proposal().filter(own::isRepetitionOf).orElse(own));
-      change.parts().add("request for approval of " + list);
-      response.setNeedsApproval(true);
-    } else {
-      findings.refuse(
-          Kind.OTHER,
-          "the list needs approval, so its author must be an authenticated user",
-          "Sign in, or remove the approval rule.");
     }
   }
 }

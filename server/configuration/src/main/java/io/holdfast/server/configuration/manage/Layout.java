@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.InstanceUser;
 import io.holdfast.driver.shared.internal.CoordinationKeys;
@@ -9,9 +9,9 @@ import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.auth.User;
+import io.holdfast.server.configuration.model.OnCall;
 import io.holdfast.server.input.ApplicationGrant;
 import io.holdfast.server.input.ApplicationGrant.Kind;
-import io.holdfast.server.member.usecase.OnCall;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.reserved.RecordKeys;
 import java.util.ArrayList;

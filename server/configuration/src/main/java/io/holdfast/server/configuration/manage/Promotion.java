@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
@@ -6,13 +6,9 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.PromotedKey;
+import io.holdfast.api.holdfastpb.PromotionRequest;
 import io.holdfast.api.holdfastpb.PromotionResponse;
 import io.holdfast.api.holdfastpb.PropertiesResponse;
-import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.ListNames;
-import io.holdfast.formats.keys.Literals;
-import io.holdfast.formats.keys.ProfileNames;
-import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.KeyUpdate;
@@ -24,18 +20,23 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Fence;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.ChangeSet;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.configuration.check.PendingRestores;
+import io.holdfast.server.configuration.model.Lifecycle;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.Lifecycle;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
+import io.holdfast.server.property.PropertyUpdate;
+import io.holdfast.server.property.RefusedUpdate;
 import io.holdfast.server.reserved.CompanionKey;
 import io.holdfast.server.reserved.DefaultTtlLeases;
-import io.holdfast.server.rest.http.Problem;
-import io.holdfast.server.rest.v1.PropertyUpdate;
 import io.holdfast.server.service.Secrecy;
 import io.holdfast.server.service.SecretService;
 import java.util.ArrayList;
@@ -44,6 +45,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -54,13 +56,13 @@ import java.util.stream.Stream;
 
 /**
  * Computes the changes that copy the values of one folder to another, such as from staging to
- * production. Secrets are neither copied nor overwritten. Each object is used once, in a {@code
- * ClientWork} task.
+ * production. Secrets are neither copied nor overwritten, and temporary values are not copied. Each
+ * object is used once, in a {@code ClientWork} task.
  */
-final class Promotion {
-  private static final String TEXT = "text/plain; charset=utf-8";
+public final class Promotion {
   private static final long CHANGE_BYTES = 400;
   private static final int WARNINGS_MAX = 10;
+  private static final int NAMED_MAX = 50;
 
   /** Matches a property reference without a default value. */
   private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^:{}$]{1,200}+)}");
@@ -75,16 +77,18 @@ final class Promotion {
   private final Findings obstacles = new Findings();
   private Fence fence = Fence.NONE;
   private final SecretService secrets;
+  private final PendingRestores restores;
+  private final Map<Octets, Optional<StoredValue>> lasting = new TreeMap<>();
   private final Map<Octets, StoredValue> stored = new HashMap<>();
   private final Map<Octets, Offer> offered = new TreeMap<>();
   private final Set<Octets> removed = new TreeSet<>();
   private final Set<Octets> leased = new HashSet<>();
   private final Set<String> secretGroups = new HashSet<>();
   private final Set<String> onlyInSource = new HashSet<>();
-  private final List<DraftService.Write> writes = new ArrayList<>();
+  private final List<Change> writes = new ArrayList<>();
   private final PromotionResponse.Builder response = PromotionResponse.newBuilder();
 
-  Promotion(FeatureContext context, StoreView store, Caller caller, PromotionScope scope) {
+  public Promotion(ManageContext context, StoreView store, Caller caller, PromotionScope scope) {
     this.scope = scope;
     this.store = store;
     this.auth = context.member().applier().auth();
@@ -93,7 +97,8 @@ final class Promotion {
       fence = fence.and(Lifecycle.untilDeleted(store, owner));
       Deletion.refuseWhileUnfinished(store, owner, obstacles);
     }
-    this.secrets = context.useCases().extensions().get(SecretService.class);
+    this.secrets = context.secrets();
+    this.restores = context.restores();
     String layer = scope.layers().prefixOf(scope.target()).orElse(scope.target());
     boolean mayRead =
         auth.isUnrestricted(caller) || auth.allows(caller, KeyRange.prefix(layer), AccessKind.READ);
@@ -115,8 +120,10 @@ final class Promotion {
   }
 
   /** Plans to copy all keys of the source folder to the target folder. */
-  Promotion ofKeys() {
+  public Promotion ofKeys() {
     Map<Octets, StoredValue> source = readFolder(scope.source());
+    lasting.putAll(restores.lastingValues(store, caller, List.of(scope.source())));
+    lasting.forEach((key, value) -> source.compute(key, (same, temporary) -> value.orElse(null)));
     if (source.isEmpty()) {
       throw new StoreException(
           EtcdError.APPLICATION_STATE,
@@ -135,11 +142,12 @@ final class Promotion {
    * Plans to copy the properties that the request names to the target folder, with the effective
    * values that they have under the source's profiles.
    */
-  Promotion ofProperties(PropertiesResponse source, PropertiesResponse target) {
+  public Promotion ofProperties(PropertiesResponse source, PropertiesResponse target) {
+    lasting.putAll(restores.lastingValues(store, caller, source.getLayersList()));
     List<PropertyUpdate.Write> copies;
     try {
       copies = PropertyUpdate.copying(source, target, scope.request().getPropertiesList());
-    } catch (Problem refusal) {
+    } catch (RefusedUpdate refusal) {
       throw new StoreException(
           EtcdError.APPLICATION_STATE,
           Findings.quoted(refusal.title()) + ": " + Findings.quoted(refusal.getMessage()));
@@ -154,8 +162,12 @@ final class Promotion {
         .forEach(
             name -> response.addWarnings("neither side has the property " + Findings.quoted(name)));
     String layer = scope.layers().prefixOf(scope.target()).orElse("");
-    source.getPropertiesList().forEach(one -> onlyInSource.add(groupOf(layer, one.getName())));
-    target.getPropertiesList().forEach(one -> onlyInSource.remove(groupOf(layer, one.getName())));
+    source
+        .getPropertiesList()
+        .forEach(one -> onlyInSource.add(Layers.groupOf(layer, one.getName())));
+    target
+        .getPropertiesList()
+        .forEach(one -> onlyInSource.remove(Layers.groupOf(layer, one.getName())));
     Map<String, StoredValue> origins = new HashMap<>();
     for (PropertyUpdate.Write copy : copies) {
       Octets key = Octets.utf8(copy.key());
@@ -181,14 +193,10 @@ final class Promotion {
   private StoredValue valueOf(PropertyUpdate.Write copy, StoredValue origin, Octets key) {
     String text = copy.value();
     Optional<String> type = Optional.ofNullable(stored.get(key)).flatMap(StoredValue::contentType);
-    if (origin.isLiteral() && Literals.isExpanded(text)) {
-      type = Optional.of(StoredValue.LITERAL);
-    } else if (text.startsWith("\ufeff") || text.endsWith("\n") || text.endsWith("\r")) {
-      type = Optional.of(StoredValue.VERBATIM);
-    } else if (type.equals(Optional.of(StoredValue.LITERAL)) && Literals.isExpanded(text)) {
-      type = Optional.of(TEXT);
-    }
-    return new StoredValue(Octets.utf8(text), type, origin.modRevision());
+    return new StoredValue(
+        Octets.utf8(text),
+        PropertyUpdate.contentType(text, origin.isLiteral(), type),
+        origin.modRevision());
   }
 
   private Map<Octets, StoredValue> readFolder(String folder) {
@@ -204,14 +212,17 @@ final class Promotion {
     Octets key = Octets.utf8(name);
     byte[] end =
         key.concat(Octets.of(CompanionKey.suffix())).concat(Octets.utf8("\0")).toByteArray();
-    StoredValue found = WorkMeter.part(() -> read(KeyRange.of(key.toByteArray(), end)).get(key));
+    StoredValue found =
+        lasting.containsKey(key)
+            ? lasting.get(key).orElse(null)
+            : WorkMeter.part(() -> read(KeyRange.of(key.toByteArray(), end)).get(key));
     if (found == null) {
       throw changedMeanwhile();
     }
     return new StoredValue(Octets.EMPTY, found.contentType(), found.modRevision());
   }
 
-  static StoreException changedMeanwhile() {
+  public static StoreException changedMeanwhile() {
     return new StoreException(
         EtcdError.DRAFT_CONFLICT,
         "the source or the target has changed; review the promotion again");
@@ -262,6 +273,16 @@ final class Promotion {
       }
     }
     warnOfOpenReferences();
+    offered.values().stream()
+        .map(Offer::origin)
+        .filter(lasting::containsKey)
+        .distinct()
+        .limit(WARNINGS_MAX)
+        .forEach(
+            key ->
+                response.addWarnings(
+                    Findings.quoted(key.toString())
+                        + " has a temporary change, which is left out"));
     Map<Octets, StoredValue> kept = new HashMap<>(stored);
     kept.keySet().removeAll(removed);
     Layers layers = scope.layers();
@@ -305,7 +326,7 @@ final class Promotion {
       if (answer.isMasked()) {
         secretGroups.add(groupOf(key));
         String layer = scope.layers().prefixOf(key.toString()).orElse("");
-        answer.properties().forEach(name -> secretGroups.add(groupOf(layer, name)));
+        answer.properties().forEach(name -> secretGroups.add(Layers.groupOf(layer, name)));
       }
     }
   }
@@ -330,7 +351,7 @@ final class Promotion {
                       : offer.value.value().toString())
               .results()
               .map(found -> found.group(1))
-              .filter(name -> missing.contains(groupOf(layer, name)))
+              .filter(name -> missing.contains(Layers.groupOf(layer, name)))
               .findFirst()
               .filter(any -> response.getWarningsCount() < WARNINGS_MAX)
               .ifPresent(
@@ -338,7 +359,9 @@ final class Promotion {
                       response.addWarnings(
                           Findings.quoted(key.toString())
                               + " refers to "
-                              + (secretGroups.contains(groupOf(layer, name)) ? "the secret " : "")
+                              + (secretGroups.contains(Layers.groupOf(layer, name))
+                                  ? "the secret "
+                                  : "")
                               + Findings.quoted(name)
                               + ", which is left out; set it in the target too"));
         });
@@ -348,18 +371,7 @@ final class Promotion {
    * Returns an identifier that is equal for all spellings of a property and all elements of a list.
    */
   private String groupOf(Octets key) {
-    String name = key.toString();
-    return scope
-        .layers()
-        .prefixOf(name)
-        .flatMap(
-            layer ->
-                PropertyName.of(name.substring(layer.length())).map(one -> groupOf(layer, one)))
-        .orElse(name);
-  }
-
-  private static String groupOf(String layer, String property) {
-    return layer + Dialect.SPRING.visible(ListNames.root(ProfileNames.plain(property)));
+    return scope.layers().groupOf(key.toString());
   }
 
   /**
@@ -407,33 +419,65 @@ final class Promotion {
     } else {
       Offer offer = offered.get(key);
       change.setSource(bytes(offer.origin)).setSourceRevision(offer.value.modRevision());
-      if (scope.request().getPropertiesCount() > 0) {
-        change
-            .setValue(offer.value.value().toString())
-            .setContentType(offer.value.contentType().orElse(""));
+      if (scope.request().getPropertiesCount() > 0 || lasting.containsKey(offer.origin)) {
+        change.setValue(textOf(offer)).setContentType(offer.value.contentType().orElse(""));
       }
     }
     long modRevision = stored.containsKey(key) ? stored.get(key).modRevision() : 0;
     byte[] encoded = change.build().toByteArray();
     id.putInt(encoded.length).putBytes(encoded).putLong(modRevision);
     response.addChanges(change);
-    writes.add(new DraftService.Write(key, value, modRevision));
+    writes.add(
+        new Change(
+            Key.of(key.toByteArray()),
+            Optional.empty(),
+            value.map(Value::of),
+            OptionalLong.of(modRevision)));
+  }
+
+  private static String textOf(Offer offer) {
+    return offer
+        .value
+        .value()
+        .text()
+        .orElseThrow(
+            () ->
+                new StoreException(
+                    EtcdError.APPLICATION_STATE,
+                    Findings.quoted(offer.origin.toString())
+                        + " has a temporary value in place of a binary one; promote it after the"
+                        + " deadline"));
   }
 
   private static ByteString bytes(Octets key) {
     return ByteString.copyFrom(key.toByteArray());
   }
 
-  List<DraftService.Write> writes() {
-    return writes;
+  public ChangeSet changes() {
+    return new ChangeSet(0, 0, writes);
   }
 
-  PromotionResponse.Builder response() {
+  /** Returns the draft to create. Its note tells the reviewers which secrets are left out. */
+  public NewDraft draft() {
+    PromotionRequest request = scope.request();
+    String message = Findings.quoted("Promote " + scope.source() + " to " + scope.target());
+    String note =
+        "the promotion has left out these keys, because they hold secrets: "
+            + Texts.list(response.getSecretKeysList(), NAMED_MAX);
+    return new NewDraft(
+        request.getDraft(),
+        scope.targetLayer().orElseThrow().owner().target(),
+        request.getMessage().isEmpty() ? message : request.getMessage(),
+        false,
+        response.getSecretKeysCount() == 0 ? "" : note);
+  }
+
+  public PromotionResponse.Builder response() {
     return response;
   }
 
   /** Returns the fence for creating the draft. Throws if an application is being deleted. */
-  Fence fence() {
+  public Fence fence() {
     obstacles.requireNone();
     return fence;
   }

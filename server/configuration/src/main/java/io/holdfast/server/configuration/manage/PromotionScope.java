@@ -1,12 +1,12 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import com.google.common.collect.Iterables;
 import io.holdfast.api.holdfastpb.PromotionRequest;
 import io.holdfast.api.holdfastpb.PropertiesRequest;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Layers;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
@@ -25,10 +25,10 @@ import java.util.stream.Stream;
  *     last one, which has the highest priority
  * @param target the prefix to copy to, in the same form
  */
-record PromotionScope(PromotionRequest request, String source, String target) {
+public record PromotionScope(PromotionRequest request, String source, String target) {
   private static final int FOLDER_CHARS_MAX = 1_000;
 
-  static PromotionScope of(PromotionRequest request) {
+  public static PromotionScope of(PromotionRequest request) {
     String source = checked(request.getSource());
     String target = checked(request.getTarget());
     PromotionScope scope = new PromotionScope(request, source, target);
@@ -79,7 +79,7 @@ record PromotionScope(PromotionRequest request, String source, String target) {
     return Layers.of(root());
   }
 
-  Optional<Layer> targetLayer() {
+  public Optional<Layer> targetLayer() {
     return layerOf(target);
   }
 
@@ -109,16 +109,17 @@ record PromotionScope(PromotionRequest request, String source, String target) {
   }
 
   /**
-   * Builds the request that reads the effective properties, with values, of the promotion's source
-   * or target folder.
+   * Builds the request that reads the effective properties, with their lasting values, of the
+   * promotion's source or target folder.
    */
-  PropertiesRequest propertiesOf(String folder) {
+  public PropertiesRequest propertiesOf(String folder) {
     Layer layer = layerOf(ProfileLayers.asFolder(folder)).orElseThrow();
     return PropertiesRequest.newBuilder()
         .setPrefix(layer.root())
         .setApplication(layer.application())
         .addAllProfiles(profilesOf(layer))
         .setReveal(true)
+        .setLasting(true)
         .setMaskEncrypted(true)
         .build();
   }

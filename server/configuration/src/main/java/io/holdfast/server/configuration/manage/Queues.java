@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.CoordinationQueue;
 import io.holdfast.api.holdfastpb.QueueContender;

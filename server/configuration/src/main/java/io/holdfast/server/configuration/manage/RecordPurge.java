@@ -1,14 +1,14 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.member.usecase.ApplicationRecords;
-import io.holdfast.server.member.usecase.ApplicationStep;
-import io.holdfast.server.member.usecase.CreationRecord;
-import io.holdfast.server.member.usecase.NamedLayers;
+import io.holdfast.server.configuration.extension.ApplicationStep;
+import io.holdfast.server.configuration.model.ApplicationRecords;
+import io.holdfast.server.configuration.model.CreationRecord;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.mvcc.EarlierVersions;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Exemption;
@@ -21,10 +21,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * Takes part in purging an application's history. It deletes the log of changes to the
  * application's list of shared layers and, if the application has no keys left, the record of its
- * creation. The command line of earlier releases needs this: it deletes an application with
- * separate requests, and relies on the purge to remove these records.
+ * creation. An application whose keys were deleted directly would otherwise keep these records.
  */
-record RecordPurge(KeyValueService store) implements ApplicationRecords {
+public record RecordPurge(KeyValueService store) implements ApplicationRecords {
   @Override
   public CompletionStage<Removal> remove(Caller caller, String application) {
     ApplicationKeys keys = ApplicationKeys.of(application);

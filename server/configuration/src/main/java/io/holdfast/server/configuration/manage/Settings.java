@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.api.holdfastpb.ApplicationSettings;
 import io.holdfast.api.holdfastpb.InstanceCredentials;
@@ -24,35 +24,29 @@ import java.util.stream.Collectors;
  * @param credentials the instances' credentials by profile; a profile may be missing
  * @param caFile empty if the Java runtime trusts the members' CA
  */
-record Settings(
+public record Settings(
     Layout layout,
     boolean spring,
     boolean authenticated,
     Map<String, InstanceCredentials> credentials,
     String caFile) {
-  private static final List<String> COMMON =
-      List.of(
-          "holdfast.config.report=true",
-          "holdfast.config.publish-schema=true",
-          "holdfast.config.local-cache=true",
-          "holdfast.config.busy-timeout=2m",
-          "holdfast.config.driver.followMembers=true",
-          "holdfast.config.in-tests=disabled",
-          "holdfast.config.in-dev-mode=read-only",
-          "# Where Kubernetes or systemd starts the process again, rollouts can restart it:",
-          "# holdfast.config.restart=exit",
-          "# After a failed start, a service can use its last good values, which may be outdated:",
-          "# holdfast.config.on-failed-start=last-good");
+  /**
+   * The only line that is not about the store: the cache needs a directory that may hold values.
+   */
+  private static final String LOCAL_CACHE = "holdfast.config.local-cache=true";
 
   private static final String URL = "holdfast.config.url";
   private static final String COORDINATION = "holdfast.config.coordination-profile";
   private static final String POD_SECRETS = "/var/run/secrets/holdfast/";
 
+  /** The directory of the CA and the passwords on any host, which the application expands. */
+  private static final String HOST_SECRETS = "${HOLDFAST_SECRETS_DIR:secrets}/";
+
   /**
    * Returns whether a request's framework is {@code spring}. An unknown framework adds an error to
    * the findings.
    */
-  static boolean isSpring(String framework, Findings findings) {
+  public static boolean isSpring(String framework, Findings findings) {
     if (!Set.of("", "microprofile", "spring").contains(framework)) {
       findings.invalid("framework", framework, "Use microprofile or spring.");
     }
@@ -122,10 +116,8 @@ record Settings(
     if (!layout.keys().root().equals(Layer.DEFAULT_ROOT)) {
       lines.add("holdfast.config.prefix=" + layout.keys().root());
     }
-    if (!layout.keys().uses().isEmpty()) {
-      lines.add(sharedLayers(layout.keys()));
-    }
-    lines.addAll(COMMON);
+
+    lines.add(LOCAL_CACHE);
     return lines;
   }
 
@@ -153,9 +145,10 @@ record Settings(
     List<String> parameters = new ArrayList<>();
     if (tls) {
       parameters.add("tls=verify-full");
-      String trusted = isInPod(profile) ? POD_SECRETS + "ca.crt" : caFile;
-      if (!trusted.isEmpty()) {
-        parameters.add("rootcert=" + encoded(trusted));
+      if (isInPod(profile)) {
+        parameters.add("rootcert=" + POD_SECRETS + "ca.crt");
+      } else if (!caFile.isEmpty()) {
+        parameters.add("rootcert=" + onHost(caFile));
       }
     }
     String user = "";
@@ -165,7 +158,7 @@ record Settings(
       user = encoded(layout.user(profile)) + "@";
       String file = credentialsOf(profile).getPasswordFile();
       if (!file.isEmpty()) {
-        parameters.add("passwordFile=" + encoded(file));
+        parameters.add("passwordFile=" + onHost(file));
       }
     }
     return "etcd://"
@@ -174,8 +167,13 @@ record Settings(
         + (parameters.isEmpty() ? "" : "?" + String.join("&", parameters));
   }
 
+  /** Keeps only a file's name, because its directory exists only on the caller's machine. */
+  private static String onHost(String file) {
+    return HOST_SECRETS + encoded(file.replaceFirst(".*[/\\\\]", ""));
+  }
+
   /** Escapes every character that a URL, a properties file or an expression would interpret. */
   private static String encoded(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 }

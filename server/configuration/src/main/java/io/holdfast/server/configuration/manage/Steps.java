@@ -1,16 +1,15 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.error.Causes;
+import io.holdfast.server.configuration.extension.ApplicationStep;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.WriteRequest;
-import io.holdfast.server.member.usecase.ApplicationStep;
 import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.Requester;
 import java.util.List;
@@ -24,12 +23,12 @@ import java.util.function.Function;
  * the application half created. {@link FenceCheck} stops them once the requester's fence no longer
  * holds.
  */
-record Steps(AuthService auth) {
+public record Steps(AuthService auth) {
   /**
    * Throws if the client has gone before the first write. It may have repeated the operation
    * elsewhere while this member was frozen, and the plan would then be that of a later application.
    */
-  static void requireClient(Requester who) {
+  public static void requireClient(Requester who) {
     if (who.gone().getAsBoolean()) {
       throw EtcdError.REQUEST_CANCELED.asException();
     }
@@ -37,7 +36,7 @@ record Steps(AuthService auth) {
 
   /** Runs a transaction through all write checks. */
   static CompletionStage<CommandResult.Txn> write(
-      FeatureContext context, Requester who, List<Compare> conditions, List<Operation> operations) {
+      ManageContext context, Requester who, List<Compare> conditions, List<Operation> operations) {
     return context
         .replica()
         .commands()
@@ -46,11 +45,7 @@ record Steps(AuthService auth) {
         .thenApply(done -> (CommandResult.Txn) done.body());
   }
 
-  static boolean is(Throwable failure, EtcdError error) {
-    return Causes.unwrap(failure) instanceof StoreException refusal && refusal.error() == error;
-  }
-
-  CompletionStage<?> run(Requester who, List<ApplicationStep> steps) {
+  public CompletionStage<?> run(Requester who, List<ApplicationStep> steps) {
     CompletionStage<?> done = CompletableFuture.completedStage(null);
     for (ApplicationStep step : steps) {
       done = done.thenCompose(earlier -> run(who, current -> step.run(current).thenRun(() -> {})));
@@ -59,7 +54,7 @@ record Steps(AuthService auth) {
   }
 
   /** Runs one step whose result the next ones need. */
-  <T> CompletionStage<T> run(Requester who, Function<Requester, CompletionStage<T>> step) {
+  public <T> CompletionStage<T> run(Requester who, Function<Requester, CompletionStage<T>> step) {
     return attempt(who, step, AuthService.AUTH_CHANGE_ATTEMPTS_MAX);
   }
 
@@ -80,7 +75,7 @@ record Steps(AuthService auth) {
         .thenCompose(step)
         .exceptionallyCompose(
             failure -> {
-              if (!is(failure, EtcdError.AUTH_REVISION_OLD)) {
+              if (!StoreErrors.is(failure, EtcdError.AUTH_REVISION_OLD)) {
                 return CompletableFuture.failedStage(failure);
               }
               if (attemptsLeft == 1) {

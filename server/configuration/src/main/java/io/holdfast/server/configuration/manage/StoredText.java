@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import com.google.common.base.Splitter;
 import io.holdfast.driver.shared.internal.InstanceName;

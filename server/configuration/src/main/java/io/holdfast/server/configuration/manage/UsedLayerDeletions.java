@@ -1,12 +1,12 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.service.Response;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
  * Warns the client if a range deletion removes keys of a shared layer that other applications use.
  * Such a request has no preview that would show the effect on them.
  */
-record UsedLayerDeletions(MemberContext member) implements WriteCheck {
+public record UsedLayerDeletions(MemberContext member) implements WriteCheck {
   @Override
   public CompletionStage<Response<CommandResult>> check(WriteRequest request, Next next) {
     if (!(request.command() instanceof Command.DeleteRange delete)

@@ -3,4 +3,4 @@
  * first planned on the threads of {@code ClientWork}; a preview returns that plan. Its writes then
  * run in order, each on the thread that completed the previous one.
  */
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.manage;

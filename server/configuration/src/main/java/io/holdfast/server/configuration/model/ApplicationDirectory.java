@@ -1,10 +1,11 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
-import io.holdfast.formats.keys.ProfileLayers;
+import io.holdfast.api.internal.Spelling;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
@@ -16,7 +17,6 @@ import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.auth.Tenant;
-import io.holdfast.server.input.Spelling;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
@@ -50,7 +50,6 @@ public final class ApplicationDirectory {
   public static final String APPROVAL_RULES = Assignment.ROLLOUTS + "approval/";
 
   private static final int LONG_NAME_CHARS = 8;
-  private static final int WARNINGS_MAX = 5;
   private static final long NAME_BYTES = 100;
   private static final long PERMISSION_STEPS = 50;
 
@@ -206,30 +205,37 @@ public final class ApplicationDirectory {
    * @param root a prefix that ends with a slash, such as {@code config/}
    */
   public SortedSet<String> applications(String root) {
-    return byRoot.computeIfAbsent(root, this::find);
+    return byRoot.computeIfAbsent(root, first -> find(root, ""));
   }
 
-  private SortedSet<String> find(String root) {
+  /** Whether {@link #applications} has an application, without listing all others. */
+  public boolean has(ApplicationKeys place) {
+    return find(place.root(), place.application()).contains(place.application());
+  }
+
+  /** Returns the applications whose names begin with {@code start}. */
+  private SortedSet<String> find(String root, String start) {
     SortedSet<String> names = new TreeSet<>();
     Consumer<String> add =
         folder ->
             layerOf(folder, root)
                 .filter(layer -> !layer.isShared())
                 .ifPresent(layer -> names.add(layer.application()));
-    layers(root).forEach(add);
-    foldersAfter(SchemaKey.PREFIX, root)
+    KeySearch.folders(readable, root + start).forEach(add);
+    foldersAfter(SchemaKey.PREFIX, root + start)
+        .filter(target -> !names.contains(ApplicationKeys.of(target).application()))
         .filter(this::mayRead)
         .filter(target -> KeySearch.hasKey(store, SchemaKey.prefixOf(target) + "application/"))
         .forEach(add);
     store.forEach(
-        KeyRange.prefix(CreationRecord.startOf(root)),
+        KeyRange.prefix(CreationRecord.startOf(root + start)),
         false,
         pair ->
             CreationRecord.applicationOf(Key.of(pair.key()))
                 .filter(place -> place.root().equals(root) && !names.contains(place.application()))
                 .filter(place -> creation(place).isPresent())
                 .ifPresent(place -> add.accept(place.target())));
-    for (String reports : KeySearch.folders(readable, ReportKey.PREFIX)) {
+    for (String reports : KeySearch.folders(readable, ReportKey.PREFIX + start)) {
       String target = root + reports.substring(ReportKey.PREFIX.length());
       if (!names.contains(ApplicationKeys.of(target).application())
           && reports().dialect(ApplicationKeys.of(target)).isPresent()) {
@@ -254,10 +260,7 @@ public final class ApplicationDirectory {
 
   /** Returns an application's creation record, if the caller may read any of its keys. */
   private Optional<CreationRecord> creation(ApplicationKeys place) {
-    return mayKnow(place)
-        ? KeySearch.first(store, KeyRange.single(CreationRecord.keyOf(place)), true, any -> true)
-            .flatMap(pair -> CreationRecord.decode(pair.value()))
-        : Optional.empty();
+    return mayKnow(place) ? CreationRecord.read(store, place) : Optional.empty();
   }
 
   /**
@@ -293,7 +296,7 @@ public final class ApplicationDirectory {
               Stream.concat(layerProfiles(place).stream(), contents.namedProfiles(place).stream());
           case SCHEMAS ->
               mayRead(place.target()) ? contents.publishedProfiles(place).stream() : Stream.empty();
-          case INSTANCES -> reports().profiles(place).stream().flatMap(List::stream);
+          case INSTANCES -> reports().running(place).lists().stream().flatMap(List::stream);
         };
     return names
         .distinct()
@@ -372,27 +375,6 @@ public final class ApplicationDirectory {
     List<ApplicationKeys> all = mayKnow(layer) ? new NamedLayers(store).users(layer) : List.of();
     List<ApplicationKeys> known = all.stream().filter(this::mayKnow).toList();
     return new Users(known, all.size() - known.size());
-  }
-
-  /**
-   * Returns how many running instances read a shared layer that their application is not recorded
-   * as using. Returns 0 if the caller may read no key of the layer.
-   */
-  public long unlistedInstances(ApplicationKeys layer) {
-    return mayKnow(layer) ? new NamedLayers(store).unlistedInstances(layer) : 0;
-  }
-
-  /**
-   * Returns warnings about running instances whose named shared layers differ from those that the
-   * store records for their application.
-   */
-  public List<String> otherLayers(ApplicationKeys place) {
-    return mayKnow(place)
-        ? reports().withOtherLayers(resolve(place)).stream()
-            .limit(WARNINGS_MAX)
-            .map(OtherLayers::warning)
-            .toList()
-        : List.of();
   }
 
   /**

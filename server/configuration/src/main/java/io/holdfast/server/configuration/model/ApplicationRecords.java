@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.mvcc.EarlierVersions;

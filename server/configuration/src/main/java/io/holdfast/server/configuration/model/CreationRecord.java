@@ -1,11 +1,13 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.RecordKeys;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -52,6 +54,12 @@ public record CreationRecord(List<String> profiles) {
     ObjectNode record = JSON.createObjectNode().put("format", FORMAT);
     profiles.forEach(record.putArray("profiles")::add);
     return record.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Reads an application's record without checking any permission. */
+  public static Optional<CreationRecord> read(StoreView store, ApplicationKeys application) {
+    return KeySearch.first(store, KeyRange.single(keyOf(application)), true, any -> true)
+        .flatMap(pair -> decode(pair.value()));
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import com.google.common.base.Ascii;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -6,11 +6,11 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.model.ApplicationDirectory.Origin;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDirectory.Origin;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.Collection;
 import java.util.List;

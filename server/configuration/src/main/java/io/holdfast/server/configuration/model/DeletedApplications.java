@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import io.holdfast.driver.shared.internal.CoordinationKeys;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -7,15 +7,14 @@ import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
-import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.member.usecase.HiddenRevisions;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Response;
@@ -29,12 +28,8 @@ import java.util.stream.Stream;
  * them, these keys are compacted up to the deletion, while all other keys keep their revisions.
  * Nothing is hidden from a caller who may read all applications under the same prefix.
  */
-public record DeletedApplications(MemberContext member) implements WriteCheck {
-  /**
-   * Returns the oldest revision at which a caller may read a range if that is later than {@code
-   * revision}, and otherwise 0. Check the caller's permissions first: a member that knows a new
-   * permission also knows the deletions before it.
-   */
+public record DeletedApplications(MemberContext member) implements HiddenRevisions, WriteCheck {
+  @Override
   public long hiddenUntil(Caller caller, KeyRange range, long revision) {
     AuthState auth = member.applier().auth();
     if (revision <= 0 || auth.isUnrestricted(caller)) {
@@ -65,17 +60,6 @@ public record DeletedApplications(MemberContext member) implements WriteCheck {
             ReportKey.prefixOf(application.application()),
             Assignment.PREFIX + application.readers(),
             new CoordinationKeys(application.root(), application.application()).own()));
-  }
-
-  /** Throws COMPACTED if an operation reads a revision that is hidden from the caller. */
-  void check(Caller caller, Operation operation) {
-    if (operation instanceof Operation.Range read
-        && hiddenUntil(caller, read.query().range(), read.query().revision()) > 0) {
-      throw EtcdError.COMPACTED.asException();
-    } else if (operation instanceof Command.Txn txn) {
-      txn.success().forEach(inner -> check(caller, inner));
-      txn.failure().forEach(inner -> check(caller, inner));
-    }
   }
 
   @Override

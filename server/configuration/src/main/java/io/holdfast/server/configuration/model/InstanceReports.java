@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -6,87 +6,93 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
+import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Queries the reports that running instances have written to the store. */
 public record InstanceReports(StoreView store) {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int REPORT_BYTES_MAX = 256 << 10;
-  private static final long INSTANCE_BYTES = 200;
+
+  private static final int NAMES_MAX = 2_000;
+  private static final long NAME_BYTES = 100;
   private static final long SEARCH_STEPS_MAX = 4 << 20;
 
   /**
-   * Returns the lists of active profiles of an application's instances, each with the highest
-   * precedence first.
+   * Returns the active profiles of an application's instances, and what they know about restarts.
+   * The reports are read one at a time, because those of a large fleet may not fit in memory.
    */
-  public Set<List<String>> profiles(ApplicationKeys place) {
+  public RunningProfiles running(ApplicationKeys place) {
     return WorkMeter.part(
         () -> {
-          Set<List<String>> lists = new LinkedHashSet<>();
+          List<KeyRange> keys = new ArrayList<>();
           store.forEach(
               KeyRange.prefix(ReportKey.prefixOf(place.application())),
-              true,
+              false,
               pair -> {
-                List<String> layers = layersIn(pair);
-                if (layers.contains(place.target())) {
-                  lists.add(profilesIn(layers, place));
-                }
+                WorkMeter.hold(NAME_BYTES + pair.key().length);
+                keys.add(KeyRange.single(pair.key()));
               });
-          return lists;
+          Map<List<String>, Set<String>> readOnce = new LinkedHashMap<>();
+          for (KeyRange key : keys) {
+            JsonNode report =
+                WorkMeter.part(
+                    () ->
+                        KeySearch.first(store, key, true, any -> true)
+                            .map(InstanceReports::parse)
+                            .orElse(MissingNode.getInstance()));
+            List<String> layers = layersIn(report);
+            if (layers.contains(place.target())) {
+              Set<String> names =
+                  readOnce.computeIfAbsent(profilesIn(layers, place), first -> new HashSet<>());
+              readOnceIn(report).forEach(name -> add(name, names));
+            }
+          }
+          return new RunningProfiles(readOnce);
         });
   }
 
-  /**
-   * Returns the application's instances that read different named shared layers than {@code
-   * recorded} lists, grouped by the layers that they read.
-   */
-  public List<OtherLayers> withOtherLayers(ApplicationKeys recorded) {
-    List<Key> keys = new ArrayList<>();
-    store.forEach(
-        KeyRange.prefix(ReportKey.prefixOf(recorded.application())),
-        false,
-        pair -> {
-          WorkMeter.hold(INSTANCE_BYTES + pair.key().length);
-          keys.add(Key.of(pair.key()));
-        });
-    Map<List<String>, List<OtherLayers.Instance>> byList = new LinkedHashMap<>();
-    for (Key key : keys) {
-      // Reports are read one at a time, because those of a large fleet need not fit in memory
-      // together.
-      JsonNode report =
-          WorkMeter.part(
-              () ->
-                  KeySearch.first(store, KeyRange.single(key), true, any -> true)
-                      .map(InstanceReports::parse)
-                      .orElseGet(MissingNode::getInstance));
-      List<String> layers = layersIn(report);
-      ApplicationKeys.ofLayers(layers)
-          .filter(read -> read.equals(recorded) && !read.uses().equals(recorded.uses()))
-          .ifPresent(
-              read -> {
-                OtherLayers.Instance one =
-                    new OtherLayers.Instance(
-                        report.path("instance").asText(), profilesIn(layers, recorded));
-                WorkMeter.hold(one.toString().length());
-                byList.computeIfAbsent(read.uses(), first -> new ArrayList<>()).add(one);
-              });
+  private static void add(String name, Set<String> names) {
+    if (names.size() < NAMES_MAX && names.add(name)) {
+      WorkMeter.hold(NAME_BYTES + 2L * name.length());
     }
-    return byList.entrySet().stream()
-        .map(one -> new OtherLayers(recorded, one.getKey(), one.getValue()))
-        .toList();
+  }
+
+  /**
+   * Returns the properties that would need a restart if they changed, and those that have changed
+   * and need one. The libraries of earlier releases report only the latter.
+   */
+  private static Stream<String> readOnceIn(JsonNode report) {
+    Stream<JsonNode> changed =
+        report
+            .path("states")
+            .path("listed")
+            .valueStream()
+            .filter(group -> group.path("state").asText().equals(Evidence.State.STARTUP.label()))
+            .map(group -> group.path("names"));
+    return Stream.concat(
+            Stream.of(report.path("readOnce"), report.path("restartRequired")), changed)
+        .flatMap(JsonNode::valueStream)
+        .map(JsonNode::asText);
+  }
+
+  /** Whether an instance of an application reports that it reads a shared layer. */
+  public boolean hasReader(ApplicationKeys application, ApplicationKeys layer) {
+    return first(application.readers(), Reach.of(List.of(layer.target()))).isPresent();
   }
 
   private static List<String> profilesIn(List<String> layers, ApplicationKeys place) {

@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;

@@ -1,10 +1,5 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -18,17 +13,12 @@ import java.util.stream.Stream;
  * @param uses the names of the shared layers that the application uses; later ones take precedence
  * @param granted the shared layers that the application's roles were given permission to read,
  *     including any that it does not use
- * @param proposals empty, or one new list of shared layers that waits for approval
+ * @param proposals a list that feature level 11 has stored for approval, until it becomes a draft
  */
 public record LayerRecord(
     int format, List<String> uses, List<String> granted, List<Proposal> proposals) {
   private static final int FORMAT = 1;
   private static final int BYTES_MAX = 64 << 10;
-  private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-          .build();
 
   /** The value for an application that has no stored list of shared layers. */
   public static final LayerRecord NONE = new LayerRecord(FORMAT, List.of(), List.of(), List.of());
@@ -43,11 +33,6 @@ public record LayerRecord(
     public Proposal {
       uses = List.copyOf(uses);
     }
-
-    /** Whether two proposals differ only in their times. */
-    public boolean isRepetitionOf(Proposal other) {
-      return other.equals(new Proposal(uses, author, subject, message, other.millis));
-    }
   }
 
   public LayerRecord {
@@ -56,20 +41,12 @@ public record LayerRecord(
     proposals = List.copyOf(proposals);
   }
 
-  public Optional<Proposal> proposal() {
-    return proposals.stream().findFirst();
-  }
-
   /**
    * Returns a copy in which the application uses the given shared layers, and no proposal is
    * pending.
    */
   public LayerRecord using(List<String> names) {
     return new LayerRecord(FORMAT, names, granted, List.of());
-  }
-
-  public LayerRecord proposing(Proposal proposal) {
-    return new LayerRecord(FORMAT, uses, granted, List.of(proposal));
   }
 
   public LayerRecord granting(Collection<String> names) {
@@ -85,20 +62,12 @@ public record LayerRecord(
         FORMAT, uses, granted.stream().filter(one -> !one.equals(name)).toList(), proposals);
   }
 
-  static byte[] encode(Record value) {
-    return JSON.valueToTree(value).toString().getBytes(StandardCharsets.UTF_8);
-  }
-
   /** Parses a record. Returns empty for a value that is not in this format. */
   public static Optional<LayerRecord> decode(byte[] value) {
     return decode(value, LayerRecord.class).filter(one -> one.format == FORMAT);
   }
 
   static <T> Optional<T> decode(byte[] value, Class<T> type) {
-    try {
-      return Optional.ofNullable(value.length > BYTES_MAX ? null : JSON.readValue(value, type));
-    } catch (IOException malformed) {
-      return Optional.empty();
-    }
+    return value.length > BYTES_MAX ? Optional.empty() : StoredJson.read(value, type);
   }
 }

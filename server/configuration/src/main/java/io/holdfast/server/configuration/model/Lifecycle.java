@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.auth.Fence;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The empty keys that record the creation and deletion of an application (docs/adr/0100). The
+ * The keys that record the creation and deletion of an application (docs/adr/0100). The
  * application's folder is URL-encoded in them, because a key that contains {@code /config/shop/}
  * would be taken for configuration.
  */
@@ -85,5 +85,30 @@ public final class Lifecycle {
     return KeySearch.first(store, KeyRange.single(key), false, any -> true)
         .map(KeyValue::modRevision)
         .orElse(0L);
+  }
+
+  /**
+   * Who has deleted an application, when and why. It is stored as JSON in {@link #generationOf}.
+   */
+  public record Deleted(String user, long millis, String message) {}
+
+  /** The latest deletion of an application of this name. */
+  public record Deletion(ApplicationKeys application, long revision, Deleted how) {}
+
+  /** Returns the completed deletions, except those that feature level 11 or lower has made. */
+  public static List<Deletion> deletions(StoreView store) {
+    List<Deletion> found = new ArrayList<>();
+    store.forEach(
+        KeyRange.prefix(GENERATIONS),
+        true,
+        pair ->
+            applicationOf(GENERATIONS, Key.of(pair.key()))
+                .filter(any -> pair.value().length > 0)
+                .flatMap(
+                    one ->
+                        LayerRecord.decode(pair.value(), Deleted.class)
+                            .map(how -> new Deletion(one, pair.modRevision(), how)))
+                .ifPresent(found::add));
+    return found;
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import io.holdfast.server.undo.Annotation;
 import io.holdfast.server.undo.UndoEntry;

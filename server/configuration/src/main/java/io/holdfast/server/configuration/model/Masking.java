@@ -1,8 +1,9 @@
-package io.holdfast.server.member.replica;
+package io.holdfast.server.configuration.model;
 
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
@@ -12,7 +13,7 @@ import java.util.List;
 
 /**
  * Decides which values are masked (shown as secrets) only because they are encrypted at rest. An
- * application can be exempted from that (docs/adr/0092). Thread-safe.
+ * application can be exempted from that (docs/adr/0043). Thread-safe.
  */
 public record Masking(MemberContext member) {
   public boolean isEncrypted(Key key) {

@@ -1,8 +1,9 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import com.google.common.collect.Maps;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.SharedLayerList;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -60,6 +60,11 @@ public record NamedLayers(StoreView store) {
    */
   public static Key keyOf(ApplicationKeys application) {
     return Key.of(LISTS + encoded(application.target()));
+  }
+
+  /** Returns the key from which an application's instances read its list. */
+  public static Key listOf(ApplicationKeys application) {
+    return Key.of(SharedLayerList.keyOf(application));
   }
 
   /**
@@ -109,13 +114,19 @@ public record NamedLayers(StoreView store) {
   public LayerRecord recordOf(ApplicationKeys application) {
     LayerRecord[] found = {LayerRecord.NONE};
     store.forEach(
-        KeyRange.single(keyOf(application)),
-        true,
-        pair ->
-            LayerRecord.decode(pair.value())
-                .filter(one -> application.using(one.uses()).problemWithUses().isEmpty())
-                .ifPresentOrElse(one -> found[0] = one, () -> ignore(pair)));
+        KeyRange.single(keyOf(application)), true, pair -> found[0] = recordOf(application, pair));
     return found[0];
+  }
+
+  /** Decodes an application's record. One that this release cannot read counts as absent. */
+  public static LayerRecord recordOf(ApplicationKeys application, KeyValue pair) {
+    Optional<LayerRecord> record =
+        LayerRecord.decode(pair.value())
+            .filter(one -> application.using(one.uses()).problemWithUses().isEmpty());
+    if (record.isEmpty()) {
+      ignore(pair);
+    }
+    return record.orElse(LayerRecord.NONE);
   }
 
   /**
@@ -180,32 +191,6 @@ public record NamedLayers(StoreView store) {
     return found;
   }
 
-  /**
-   * Returns how many running instances read a shared layer that their application is not recorded
-   * as using.
-   */
-  public long unlistedInstances(ApplicationKeys layer) {
-    Set<ApplicationKeys> users = Set.copyOf(users(layer));
-    return readers(layer).stream()
-        .filter(one -> !users.contains(one))
-        .mapToLong(one -> unlistedInstances(layer, one))
-        .sum();
-  }
-
-  /**
-   * Returns how many instances of one application read a shared layer that the application is not
-   * recorded as using.
-   */
-  public long unlistedInstances(ApplicationKeys layer, ApplicationKeys application) {
-    return WorkMeter.part(
-        () ->
-            new InstanceReports(store)
-                .withOtherLayers(resolve(application)).stream()
-                    .filter(one -> one.read().contains(layer.application()))
-                    .mapToLong(one -> one.instances().size())
-                    .sum());
-  }
-
   /** Returns an application's list of shared layers, with the changes to it since a revision. */
   public ListHistory historyOf(ApplicationKeys application, long fromRevision) {
     NavigableMap<Long, ListChange> changes = new TreeMap<>();
@@ -253,7 +238,7 @@ public record NamedLayers(StoreView store) {
    */
   public List<Operation> replacing(ApplicationKeys application, LayerRecord next) {
     List<Operation> writes = indexWrites(application, next);
-    writes.add(Command.Put.of(keyOf(application), LayerRecord.encode(next)));
+    writes.add(Command.Put.of(keyOf(application), StoredJson.write(next)));
     return writes;
   }
 
@@ -265,6 +250,7 @@ public record NamedLayers(StoreView store) {
   public List<Operation> deleting(ApplicationKeys application) {
     List<Operation> writes = indexWrites(application, LayerRecord.NONE);
     writes.add(delete(keyOf(application)));
+    writes.add(delete(listOf(application)));
     writes.add(new Command.DeleteRange(changesOf(application), false));
     return writes;
   }
@@ -279,7 +265,7 @@ public record NamedLayers(StoreView store) {
     List<Operation> writes =
         new ArrayList<>(deletes.subList(0, Math.max(0, deletes.size() + 1 - ListHistory.KEPT_MAX)));
     Key key = Key.of(folder(CHANGES, application) + "%016x".formatted(store.revision()));
-    writes.add(Command.Put.of(key, LayerRecord.encode(change)));
+    writes.add(Command.Put.of(key, StoredJson.write(change)));
     return writes;
   }
 
@@ -309,5 +295,9 @@ public record NamedLayers(StoreView store) {
 
   private static Operation delete(Key key) {
     return new Command.DeleteRange(KeyRange.single(key), false);
+  }
+
+  public boolean hasRecords() {
+    return KeySearch.hasKey(store, LISTS);
   }
 }

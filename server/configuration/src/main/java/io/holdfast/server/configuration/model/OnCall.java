@@ -1,4 +1,4 @@
-package io.holdfast.server.member.usecase;
+package io.holdfast.server.configuration.model;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
@@ -9,7 +9,7 @@ import io.holdfast.server.mvcc.KeyRange;
 import java.util.List;
 
 /**
- * The on-call permission, which allows skipping the approvals of one application (docs/adr/0103).
+ * The on-call permission, which allows skipping the approvals of one application (docs/adr/0099).
  * It is stored as write permission on one reserved prefix. Only a permission on exactly that prefix
  * counts, so a wider one does not grant it.
  */

@@ -1,15 +1,17 @@
-package io.holdfast.server.service;
+package io.holdfast.server.configuration.model;
 
 import io.holdfast.formats.flags.FlagChange;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * How a change of keys would change the effective properties of applications, as one caller may see
- * it (docs/reference/plans.md).
+ * it (docs/changes/edit.md).
  *
  * @param applications the applications that have a change or a problem, or whose name may be
  *     misspelled
@@ -43,6 +45,19 @@ public record Plan(
     return new Plan(applications, notes, next, oversized, schemaFree, others);
   }
 
+  /** Returns a copy in which each change is replaced. */
+  public Plan withChanges(UnaryOperator<Change> replaced) {
+    List<Application> all = new ArrayList<>();
+    for (Application one : applications) {
+      List<Profile> profiles =
+          one.profiles.stream()
+              .map(list -> new Profile(list.profiles, list.changes.stream().map(replaced).toList()))
+              .toList();
+      all.add(new Application(one.prefix, one.application, one.suggestion, profiles, one.problems));
+    }
+    return new Plan(all, notes, next, oversized, schemaFree, secrets);
+  }
+
   /**
    * The plan of one application.
    *
@@ -63,7 +78,8 @@ public record Plan(
   /**
    * The change of one effective property.
    *
-   * @param before empty if the property is new
+   * @param before empty if the property is new. If it replaces a value that the application has
+   *     from outside the store, that value, with an empty key and layer
    * @param after empty if the property is removed
    * @param flags if the property's value defines feature flags, how each flag changes; empty for
    *     other properties, and if the value is masked as a secret
@@ -82,6 +98,10 @@ public record Plan(
       return name.hashCode();
     }
 
+    public Change withRestart() {
+      return new Change(name, before, after, secret, true, problem, flags);
+    }
+
     /** Returns this change marked as secret, without its values. */
     public Change masked() {
       return new Change(
@@ -92,6 +112,22 @@ public record Plan(
           restartRequired,
           problem,
           Optional.empty());
+    }
+
+    /** Returns this change without anything that comes from expanding its references. */
+    public Change unexpanded() {
+      boolean expands =
+          Stream.concat(before.stream(), after.stream()).anyMatch(one -> one.expanded.isPresent());
+      UnaryOperator<Value> plain =
+          one -> new Value(one.value, Optional.empty(), one.key, one.layer);
+      return new Change(
+          name,
+          before.map(plain),
+          after.map(plain),
+          secret,
+          restartRequired,
+          problem,
+          flags.filter(any -> !expands));
     }
   }
 

@@ -1,6 +1,6 @@
 package io.holdfast.server.backupfile.archive;
 
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 
 /**
  * A Raft log entry exactly as in the WAL, so encrypted values are still encrypted.

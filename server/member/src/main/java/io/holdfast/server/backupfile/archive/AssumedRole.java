@@ -6,9 +6,9 @@ import com.github.davidmoten.aws.lw.client.Credentials;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
 import com.github.davidmoten.aws.lw.client.xml.XmlElement;
 import com.github.davidmoten.aws.lw.client.xml.XmlParseException;
+import io.holdfast.api.internal.SecretFile;
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -145,15 +145,10 @@ final class AssumedRole implements S3Credentials {
   /** Reads the token. It is read for each exchange, because the kubelet rotates the file. */
   private String token() throws IOException {
     String flag = "--archive-s3-web-identity-token-file=" + identity.tokenFile();
-    String token;
     try {
-      token = Files.readString(identity.tokenFile()).strip();
+      return SecretFile.token(identity.tokenFile());
     } catch (IOException e) {
       throw new IOException(flag + " cannot be read (" + e + ")", e);
     }
-    if (!token.matches("[!-~]+")) {
-      throw new IOException(flag + " must contain one token and nothing else");
-    }
-    return token;
   }
 }

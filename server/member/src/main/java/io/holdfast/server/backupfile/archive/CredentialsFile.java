@@ -1,7 +1,7 @@
 package io.holdfast.server.backupfile.archive;
 
 import com.github.davidmoten.aws.lw.client.Credentials;
-import io.holdfast.formats.text.SavedText;
+import io.holdfast.api.internal.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,8 +38,8 @@ final class CredentialsFile implements S3Credentials {
     String flag = "--archive-s3-credentials-file=" + file;
     String text;
     try {
-      text = SavedText.of(Files.readAllBytes(file));
-    } catch (IOException | IllegalArgumentException e) {
+      text = TextFile.decode(Files.readAllBytes(file));
+    } catch (IOException e) {
       throw new IOException(flag + " cannot be read (" + e + ")", e);
     }
     Map<String, String> settings = new HashMap<>();

@@ -1,7 +1,7 @@
 package io.holdfast.server.backupfile.archive;
 
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.holdfast.server.backupfile.archive;
 
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
 package io.holdfast.server.backupfile.etcd;
 
+import com.google.protobuf.Empty;
+import io.holdfast.server.backupfile.etcd.wire.WalEntry;
+import io.holdfast.server.backupfile.etcd.wire.WalRecord;
 import io.holdfast.server.disk.Disk;
 import io.holdfast.server.disk.DiskFile;
 import io.holdfast.server.disk.EtcdFiles;
@@ -57,10 +60,6 @@ public final class EtcdLog {
   /** The location of a WAL entry that changes data. */
   private record Change(long index, String segment, long position, int length) {}
 
-  private record LoggedRecord(long type, int checksum, byte[] data) {}
-
-  private record LogEntry(long type, long index, byte[] request) {}
-
   private EtcdLog(Disk disk, Path directory, long storedIndex) {
     this.disk = disk;
     this.directory = directory;
@@ -104,7 +103,8 @@ public final class EtcdLog {
           Change change = changes.get(i);
           ByteBuffer record = ByteBuffer.allocate(change.length);
           opened.read(record, change.position);
-          consumer.accept(entry(record(record.array(), segment).data, segment).request);
+          consumer.accept(
+              entry(record(record.array(), segment), segment).getRequest().toByteArray());
         }
       }
     }
@@ -145,9 +145,9 @@ public final class EtcdLog {
           throw new SnapshotDamagedException(segment, "its last record is truncated");
         }
         position += head.length;
-        LoggedRecord checked = checked(record, segment);
-        if (checked.type == ENTRY) {
-          learn(entry(checked.data, segment), storedIndex, segment, position, record.length);
+        WalRecord checked = checked(record, segment);
+        if (checked.getType() == ENTRY) {
+          learn(entry(checked, segment), storedIndex, segment, position, record.length);
         }
         position += length + padding;
       }
@@ -158,81 +158,59 @@ public final class EtcdLog {
    * Parses a record and verifies its checksum, which continues from the previous record, even
    * across segments.
    */
-  private LoggedRecord checked(byte[] bytes, String segment) throws IOException {
-    LoggedRecord record = record(bytes, segment);
-    if (record.type == CHECKSUM) {
-      checksum = record.checksum;
+  private WalRecord checked(byte[] bytes, String segment) throws IOException {
+    WalRecord record = record(bytes, segment);
+    if (record.getType() == CHECKSUM) {
+      checksum = record.getChecksum();
     }
-    checksum = Castagnoli.update(checksum, record.data);
-    if (checksum != record.checksum) {
+    checksum = Castagnoli.update(checksum, record.getData().toByteArray());
+    if (checksum != record.getChecksum()) {
       throw new SnapshotDamagedException(segment, "a record fails its checksum");
     }
     return record;
   }
 
-  private static LoggedRecord record(byte[] bytes, String segment) throws IOException {
-    long type = 0;
-    int noted = 0;
-    byte[] data = {};
-    for (ProtobufFields fields = new ProtobufFields(segment, bytes); fields.next(); ) {
-      switch (fields.number()) {
-        case 1 -> type = fields.value();
-        case 2 -> noted = (int) fields.value();
-        case 3 -> data = fields.bytes();
-        default -> {}
-      }
+  private static WalRecord record(byte[] bytes, String segment) throws IOException {
+    WalRecord record = EtcdMessages.parse(WalRecord.parser(), bytes, segment);
+    if (record.getType() < 1 || record.getType() > LAST_TYPE) {
+      throw new SnapshotDamagedException(
+          segment, "a record of the unknown type " + record.getType());
     }
-    if (type < 1 || type > LAST_TYPE) {
-      throw new SnapshotDamagedException(segment, "a record of the unknown type " + type);
-    }
-    return new LoggedRecord(type, noted, data);
+    return record;
   }
 
-  private static LogEntry entry(byte[] bytes, String segment) throws IOException {
-    long type = 0;
-    long index = 0;
-    byte[] request = {};
-    for (ProtobufFields fields = new ProtobufFields(segment, bytes); fields.next(); ) {
-      switch (fields.number()) {
-        case 1 -> type = fields.value();
-        case 3 -> index = fields.value();
-        case 4 -> request = fields.bytes();
-        default -> {}
-      }
-    }
-    return new LogEntry(type, index, request);
+  private static WalEntry entry(WalRecord record, String segment) throws IOException {
+    return EtcdMessages.parse(WalEntry.parser(), record.getData().toByteArray(), segment);
   }
 
   /**
    * Returns whether a request in etcd's WAL changes data that is imported: keys, leases, users,
    * roles or alarms.
    */
-  private static boolean changes(byte[] request, String segment) throws IOException {
-    ProtobufFields fields = new ProtobufFields(segment, request);
-    boolean changes = false;
-    while (fields.next()) {
-      if (fields.number() == OLD_REQUEST) {
-        return false;
-      }
-      changes |= !HARMLESS.contains(fields.number());
-    }
-    return changes;
+  private static boolean changes(WalEntry entry, String segment) throws IOException {
+    // A request of the v2 API uses the same field numbers for other types, so none is parsed yet.
+    Set<Integer> fields =
+        EtcdMessages.parse(Empty.parser(), entry.getRequest().toByteArray(), segment)
+            .getUnknownFields()
+            .asMap()
+            .keySet();
+    return !fields.contains(OLD_REQUEST) && !HARMLESS.containsAll(fields);
   }
 
-  private void learn(LogEntry entry, long storedIndex, String segment, long position, int length)
+  private void learn(WalEntry entry, long storedIndex, String segment, long position, int length)
       throws IOException {
-    if (entry.index > Math.max(storedIndex, lastIndex) + 1) {
+    if (entry.getIndex() > Math.max(storedIndex, lastIndex) + 1) {
       throw new SnapshotDamagedException(
-          segment, "entry " + entry.index + " follows " + lastIndex + ": some are missing");
+          segment, "entry " + entry.getIndex() + " follows " + lastIndex + ": some are missing");
     }
-    lastIndex = entry.index;
+    lastIndex = entry.getIndex();
     // An entry overwrites all earlier entries from its index on.
-    while (!changes.isEmpty() && changes.get(changes.size() - 1).index >= entry.index) {
+    while (!changes.isEmpty() && changes.get(changes.size() - 1).index >= entry.getIndex()) {
       changes.remove(changes.size() - 1);
     }
-    boolean isRequest = entry.type == 0;
-    if (entry.index > storedIndex && isRequest && changes(entry.request, segment)) {
-      changes.add(new Change(entry.index, segment, position, length));
+    boolean isRequest = entry.getType() == 0;
+    if (entry.getIndex() > storedIndex && isRequest && changes(entry, segment)) {
+      changes.add(new Change(entry.getIndex(), segment, position, length));
     }
   }
 }

@@ -10,10 +10,11 @@ import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.TokenBook;
 import io.holdfast.server.backend.Backend;
+import io.holdfast.server.backupfile.etcd.wire.WalRequest;
 import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.mvcc.MvccStore;
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
 import io.holdfast.server.undo.Annotation;
 import java.io.IOException;
 import java.util.List;
@@ -139,45 +140,10 @@ public final class EtcdReplay {
     return Stream.concat(txn.success().stream(), txn.failure().stream());
   }
 
-  private void read(byte[] request) throws IOException {
-    caller = Caller.ANONYMOUS;
-    command = null;
-    boolean everybodyMay = false;
-    for (ProtobufFields fields = new ProtobufFields("a request", request); fields.next(); ) {
-      int kind = fields.number();
-      switch (kind) {
-        case 1 -> {}
-        case 4 -> command = EtcdRequests.put(fields.bytes());
-        case 5 -> command = EtcdRequests.deleteRange(fields.bytes());
-        case 6 -> command = EtcdRequests.txn(fields.bytes());
-        case 7 -> command = EtcdRequests.compaction(fields.bytes());
-        case 8 -> command = EtcdRequests.leaseGrant(fields.bytes());
-        case 9 -> command = EtcdRequests.leaseRevoke(fields.bytes());
-        case 10 -> command = EtcdRequests.alarm(fields.bytes());
-        case 11 -> command = EtcdRequests.leaseCheckpoints(fields.bytes());
-        case 100 -> caller = caller(fields.bytes());
-        default -> command = EtcdUserRequests.read(kind, fields.bytes());
-      }
-      // etcd does not check the caller's permissions when it applies a compaction (7), a lease
-      // grant (8), an alarm (10) or a lease checkpoint (11).
-      everybodyMay |= kind == 7 || kind == 8 || kind == 10 || kind == 11;
-    }
-    if (everybodyMay) {
-      caller = Caller.CLUSTER;
-    }
-  }
-
-  private static Caller caller(byte[] header) throws IOException {
-    String user = "";
-    long authRevision = 0;
-    for (ProtobufFields fields = new ProtobufFields("a header", header); fields.next(); ) {
-      if (fields.number() == 2) {
-        user = fields.text();
-      } else if (fields.number() == 3) {
-        authRevision = fields.value();
-      }
-    }
-    return user.isEmpty() ? Caller.ANONYMOUS : new Caller.SignedIn(user, authRevision);
+  private void read(byte[] bytes) throws IOException {
+    WalRequest request = EtcdMessages.parse(WalRequest.parser(), bytes, EtcdRequests.PART);
+    caller = EtcdRequests.caller(request);
+    command = EtcdRequests.command(request);
   }
 
   /**

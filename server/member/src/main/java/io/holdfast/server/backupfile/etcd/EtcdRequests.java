@@ -1,23 +1,33 @@
 package io.holdfast.server.backupfile.etcd;
 
-import io.holdfast.server.alarm.Alarm;
-import io.holdfast.server.alarm.AlarmBook;
-import io.holdfast.server.alarm.AlarmType;
+import com.google.protobuf.ByteString;
+import io.holdfast.api.etcdserverpb.AlarmRequest;
+import io.holdfast.api.etcdserverpb.AuthRoleRevokePermissionRequest;
+import io.holdfast.api.etcdserverpb.AuthUserAddRequest;
+import io.holdfast.api.etcdserverpb.DeleteRangeRequest;
+import io.holdfast.api.etcdserverpb.PutRequest;
+import io.holdfast.api.etcdserverpb.RangeRequest;
+import io.holdfast.api.etcdserverpb.RequestOp;
+import io.holdfast.api.etcdserverpb.TxnRequest;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.backupfile.etcd.wire.WalRequest;
 import io.holdfast.server.lease.LeaseCheckpoint;
 import io.holdfast.server.lease.LessorOptions;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.RangeQuery;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 
-/** Converts the requests in etcd's WAL that change keys, leases and alarms to Holdfast commands. */
+/** Converts the requests in etcd's WAL to Holdfast commands. */
 final class EtcdRequests {
-  private static final String PART = "a request";
+  static final String PART = "a request";
 
   /** The minimum lease TTL at etcd's default election timeout. Shorter TTLs are raised to it. */
   private static final long TTL_SECONDS_MIN =
@@ -25,177 +35,179 @@ final class EtcdRequests {
 
   private EtcdRequests() {}
 
-  static Command.Put put(byte[] message) throws IOException {
-    byte[] key = {};
-    byte[] value = {};
-    long lease = 0;
-    boolean previous = false;
-    boolean ignoreValue = false;
-    boolean ignoreLease = false;
-    for (ProtobufFields put = fields(message); put.next(); ) {
-      switch (put.number()) {
-        case 1 -> key = put.bytes();
-        case 2 -> value = put.bytes();
-        case 3 -> lease = put.value();
-        case 4 -> previous = put.value() != 0;
-        case 5 -> ignoreValue = put.value() != 0;
-        case 6 -> ignoreLease = put.value() != 0;
-        default -> {}
-      }
-    }
-    return new Command.Put(Key.of(key), value, lease, previous, ignoreValue, ignoreLease);
+  /** Returns the caller whose permissions etcd checks when it applies the request. */
+  static Caller caller(WalRequest request) {
+    WalRequest.Header header = request.getHeader();
+    return switch (request.getChangeCase()) {
+      case COMPACTION, LEASE_GRANT, ALARM, LEASE_CHECKPOINTS -> Caller.CLUSTER;
+      default ->
+          header.getUser().isEmpty()
+              ? Caller.ANONYMOUS
+              : new Caller.SignedIn(header.getUser().toStringUtf8(), header.getAuthRevision());
+    };
   }
 
-  static Command.DeleteRange deleteRange(byte[] message) throws IOException {
-    byte[] key = {};
-    byte[] end = {};
-    boolean previous = false;
-    for (ProtobufFields deletion = fields(message); deletion.next(); ) {
-      switch (deletion.number()) {
-        case 1 -> key = deletion.bytes();
-        case 2 -> end = deletion.bytes();
-        case 3 -> previous = deletion.value() != 0;
-        default -> {}
-      }
+  /** Returns the request's command, or null if it only lists the alarms. */
+  static Command command(WalRequest request) throws IOException {
+    if (!request.getUnknownFields().asMap().isEmpty()) {
+      throw unsupported(request);
     }
-    return new Command.DeleteRange(KeyRange.of(key, end), previous);
+    return switch (request.getChangeCase()) {
+      case PUT -> put(request.getPut());
+      case DELETE_RANGE -> deleteRange(request.getDeleteRange());
+      case TXN -> txn(request.getTxn());
+      case COMPACTION -> new Command.Compact(request.getCompaction().getRevision(), false);
+      case LEASE_GRANT ->
+          new Command.LeaseGrant(
+              request.getLeaseGrant().getID(),
+              Math.max(TTL_SECONDS_MIN, request.getLeaseGrant().getTTL()));
+      case LEASE_REVOKE -> new Command.LeaseRevoke(request.getLeaseRevoke().getID());
+      case LEASE_CHECKPOINTS ->
+          new Command.LeaseCheckpoints(
+              request.getLeaseCheckpoints().getCheckpointsList().stream()
+                  .map(one -> new LeaseCheckpoint(one.getLeaseId(), one.getRemainingSeconds()))
+                  .toList());
+      case ALARM -> alarm(request.getAlarm());
+      default -> authChange(request);
+    };
   }
 
-  static Command.Txn txn(byte[] message) throws IOException {
-    List<Compare> compares = new ArrayList<>();
-    List<Operation> success = new ArrayList<>();
-    List<Operation> failure = new ArrayList<>();
-    for (ProtobufFields txn = fields(message); txn.next(); ) {
-      switch (txn.number()) {
-        case 1 -> compares.add(compare(txn.bytes()));
-        case 2 -> success.add(operation(txn.bytes()));
-        case 3 -> failure.add(operation(txn.bytes()));
-        default -> {}
+  private static Command.AuthChange authChange(WalRequest request) throws IOException {
+    return switch (request.getChangeCase()) {
+      case AUTH_ENABLE -> new Command.AuthEnable();
+      case AUTH_DISABLE -> new Command.AuthDisable();
+      case USER_ADD -> {
+        AuthUserAddRequest add = request.getUserAdd();
+        yield new Command.UserAdd(
+            add.getName(), hash(add.getHashedPassword()), add.getOptions().getNoPassword());
       }
-    }
-    return new Command.Txn(compares, success, failure);
+      case USER_DELETE -> new Command.UserDelete(request.getUserDelete().getName());
+      case USER_CHANGE_PASSWORD ->
+          new Command.UserChangePassword(
+              request.getUserChangePassword().getName(),
+              hash(request.getUserChangePassword().getHashedPassword()));
+      case USER_GRANT_ROLE ->
+          new Command.UserGrantRole(
+              request.getUserGrantRole().getUser(), request.getUserGrantRole().getRole());
+      case USER_REVOKE_ROLE ->
+          new Command.UserRevokeRole(
+              request.getUserRevokeRole().getName(), request.getUserRevokeRole().getRole());
+      case ROLE_ADD -> new Command.RoleAdd(request.getRoleAdd().getName());
+      case ROLE_DELETE -> new Command.RoleDelete(request.getRoleDelete().getRole());
+      case ROLE_GRANT_PERMISSION ->
+          new Command.RoleGrantPermission(
+              request.getRoleGrantPermission().getName(),
+              EtcdUsers.permission(PART, request.getRoleGrantPermission().getPerm()));
+      case ROLE_REVOKE_PERMISSION -> {
+        AuthRoleRevokePermissionRequest revoke = request.getRoleRevokePermission();
+        yield new Command.RoleRevokePermission(
+            revoke.getRole(), range(revoke.getKey(), revoke.getRangeEnd()));
+      }
+      default -> throw unsupported(request);
+    };
   }
 
-  private static Operation operation(byte[] message) throws IOException {
-    for (ProtobufFields operation = fields(message); operation.next(); ) {
-      switch (operation.number()) {
-        case 1 -> {
-          return range(operation.bytes());
-        }
-        case 2 -> {
-          return put(operation.bytes());
-        }
-        case 3 -> {
-          return deleteRange(operation.bytes());
-        }
-        case 4 -> {
-          return txn(operation.bytes());
-        }
-        default -> {}
-      }
-    }
-    throw new IOException("a transaction in etcd's WAL has an unsupported operation");
+  private static IOException unsupported(WalRequest request) {
+    return new IOException(
+        "etcd's WAL has a request of unsupported type "
+            + request.getUnknownFields().asMap().keySet());
   }
 
   /**
-   * Parses a range read inside a transaction. Only the fields that decide whether it succeeds are
+   * Decodes the password hash of a user request. It is empty if the request has the plain password
+   * instead, as those of etcd before 3.6 may.
+   */
+  private static String hash(String base64) throws IOException {
+    try {
+      return new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      throw new IOException("etcd's WAL has a malformed password hash", e);
+    }
+  }
+
+  private static Command.Put put(PutRequest put) {
+    return new Command.Put(
+        Key.of(put.getKey().toByteArray()),
+        put.getValue().toByteArray(),
+        put.getLease(),
+        put.getPrevKv(),
+        put.getIgnoreValue(),
+        put.getIgnoreLease());
+  }
+
+  private static Command.DeleteRange deleteRange(DeleteRangeRequest deletion) {
+    return new Command.DeleteRange(
+        range(deletion.getKey(), deletion.getRangeEnd()), deletion.getPrevKv());
+  }
+
+  private static Command.Txn txn(TxnRequest txn) throws IOException {
+    List<Compare> compares = new ArrayList<>();
+    for (io.holdfast.api.etcdserverpb.Compare compare : txn.getCompareList()) {
+      compares.add(compare(compare));
+    }
+    return new Command.Txn(
+        compares, operations(txn.getSuccessList()), operations(txn.getFailureList()));
+  }
+
+  private static List<Operation> operations(List<RequestOp> requests) throws IOException {
+    List<Operation> operations = new ArrayList<>();
+    for (RequestOp request : requests) {
+      operations.add(
+          switch (request.getRequestCase()) {
+            case REQUEST_RANGE -> read(request.getRequestRange());
+            case REQUEST_PUT -> put(request.getRequestPut());
+            case REQUEST_DELETE_RANGE -> deleteRange(request.getRequestDeleteRange());
+            case REQUEST_TXN -> txn(request.getRequestTxn());
+            case REQUEST_NOT_SET ->
+                throw new IOException("a transaction in etcd's WAL has an unsupported operation");
+          });
+    }
+    return operations;
+  }
+
+  /**
+   * Converts a range read inside a transaction. Only the fields that decide whether it succeeds are
    * kept, because a replay does not use its result.
    */
-  private static Operation.Range range(byte[] message) throws IOException {
-    byte[] key = {};
-    byte[] end = {};
-    long revision = 0;
-    for (ProtobufFields range = fields(message); range.next(); ) {
-      switch (range.number()) {
-        case 1 -> key = range.bytes();
-        case 2 -> end = range.bytes();
-        case 4 -> revision = range.value();
-        default -> {}
-      }
-    }
-    RangeQuery.Builder query = RangeQuery.builder(KeyRange.of(key, end));
-    return new Operation.Range(query.revision(revision).countOnly(true).build(), false);
+  private static Operation.Range read(RangeRequest read) {
+    RangeQuery.Builder query = RangeQuery.builder(range(read.getKey(), read.getRangeEnd()));
+    return new Operation.Range(query.revision(read.getRevision()).countOnly(true).build(), false);
   }
 
-  private static Compare compare(byte[] message) throws IOException {
-    long relation = 0;
-    long target = 0;
-    byte[] key = {};
-    byte[] end = {};
-    long number = 0;
-    byte[] value = {};
-    for (ProtobufFields compare = fields(message); compare.next(); ) {
-      switch (compare.number()) {
-        case 1 -> relation = compare.value();
-        case 2 -> target = compare.value();
-        case 3 -> key = compare.bytes();
-        case 4, 5, 6, 8 -> number = compare.value();
-        case 7 -> value = compare.bytes();
-        case 64 -> end = compare.bytes();
-        default -> {}
-      }
-    }
-    // The protobuf enum numbers equal the ordinals of the constants.
-    Compare.Relation[] relations = Compare.Relation.values();
-    Compare.Target[] targets = Compare.Target.values();
-    if (relation < 0 || relation >= relations.length || target < 0 || target >= targets.length) {
-      throw new IOException("a comparison in etcd's WAL has an unsupported type");
-    }
-    return new Compare(
-        KeyRange.of(key, end), targets[(int) target], relations[(int) relation], number, value);
+  private static Compare compare(io.holdfast.api.etcdserverpb.Compare compare) throws IOException {
+    KeyRange range = range(compare.getKey(), compare.getRangeEnd());
+    Compare.Relation relation =
+        switch (compare.getResult()) {
+          case EQUAL -> Compare.Relation.EQUAL;
+          case GREATER -> Compare.Relation.GREATER;
+          case LESS -> Compare.Relation.LESS;
+          case NOT_EQUAL -> Compare.Relation.NOT_EQUAL;
+          case UNRECOGNIZED -> throw unsupportedComparison();
+        };
+    return switch (compare.getTarget()) {
+      case VERSION -> Compare.number(range, Compare.Target.VERSION, relation, compare.getVersion());
+      case CREATE ->
+          Compare.number(range, Compare.Target.CREATE, relation, compare.getCreateRevision());
+      case MOD -> Compare.number(range, Compare.Target.MOD, relation, compare.getModRevision());
+      case LEASE -> Compare.number(range, Compare.Target.LEASE, relation, compare.getLease());
+      case VALUE -> Compare.value(range, relation, compare.getValue().toByteArray());
+      case UNRECOGNIZED -> throw unsupportedComparison();
+    };
   }
 
-  static Command.Compact compaction(byte[] message) throws IOException {
-    return new Command.Compact(number(message, 1), false);
+  private static IOException unsupportedComparison() {
+    return new IOException("a comparison in etcd's WAL has an unsupported type");
   }
 
-  static Command.LeaseGrant leaseGrant(byte[] message) throws IOException {
-    return new Command.LeaseGrant(
-        number(message, 2), Math.max(TTL_SECONDS_MIN, number(message, 1)));
+  private static Command.SetAlarm alarm(AlarmRequest request) throws IOException {
+    return request.getAction() == AlarmRequest.AlarmAction.GET
+        ? null
+        : new Command.SetAlarm(
+            EtcdUsers.alarm(request.getAlarmValue(), request.getMemberID()),
+            request.getAction() == AlarmRequest.AlarmAction.ACTIVATE);
   }
 
-  static Command.LeaseRevoke leaseRevoke(byte[] message) throws IOException {
-    return new Command.LeaseRevoke(number(message, 1));
-  }
-
-  static Command.LeaseCheckpoints leaseCheckpoints(byte[] message) throws IOException {
-    List<LeaseCheckpoint> checkpoints = new ArrayList<>();
-    for (ProtobufFields all = fields(message); all.next(); ) {
-      if (all.number() == 1) {
-        byte[] one = all.bytes();
-        checkpoints.add(new LeaseCheckpoint(number(one, 1), number(one, 2)));
-      }
-    }
-    return new Command.LeaseCheckpoints(checkpoints);
-  }
-
-  /** Parses an alarm request. Returns null if it only lists the alarms. */
-  static Command.SetAlarm alarm(byte[] message) throws IOException {
-    long action = number(message, 1);
-    long type = number(message, 3);
-    if (action == 0) {
-      return null;
-    }
-    for (AlarmType known : AlarmType.values()) {
-      if (known.code() == type) {
-        long member = known == AlarmType.CORRUPT ? AlarmBook.NOBODY : number(message, 2);
-        return new Command.SetAlarm(new Alarm(known, member), action == 1);
-      }
-    }
-    throw new IOException("etcd's WAL has an alarm of unknown type " + type);
-  }
-
-  private static long number(byte[] message, int field) throws IOException {
-    long number = 0;
-    for (ProtobufFields fields = fields(message); fields.next(); ) {
-      if (fields.number() == field) {
-        number = fields.value();
-      }
-    }
-    return number;
-  }
-
-  private static ProtobufFields fields(byte[] message) {
-    return new ProtobufFields(PART, message);
+  static KeyRange range(ByteString key, ByteString end) {
+    return KeyRange.of(key.toByteArray(), end.toByteArray());
   }
 }

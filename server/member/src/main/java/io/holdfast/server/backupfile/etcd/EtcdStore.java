@@ -2,6 +2,7 @@ package io.holdfast.server.backupfile.etcd;
 
 import io.holdfast.server.apply.Applier;
 import io.holdfast.server.apply.StateSnapshot.StoredRecordConsumer;
+import io.holdfast.server.backupfile.etcd.wire.LeaseRecord;
 import io.holdfast.server.disk.DiskFile;
 import io.holdfast.server.lease.StoredLease;
 import io.holdfast.server.mvcc.KeyValue;
@@ -117,17 +118,10 @@ public final class EtcdStore {
 
   private static void lease(byte[] key, byte[] value, StoredRecordConsumer consumer)
       throws IOException {
-    long id = 0;
-    long ttl = 0;
-    long remaining = 0;
-    for (ProtobufFields lease = new ProtobufFields("a lease", value); lease.next(); ) {
-      switch (lease.number()) {
-        case 1 -> id = lease.value();
-        case 2 -> ttl = lease.value();
-        case 3 -> remaining = lease.value();
-        default -> {}
-      }
-    }
+    LeaseRecord lease = EtcdMessages.parse(LeaseRecord.parser(), value, "a lease");
+    long id = lease.getId();
+    long ttl = lease.getTtlSeconds();
+    long remaining = lease.getRemainingSeconds();
     if (key.length != Long.BYTES
         || ByteBuffer.wrap(key).getLong() != id
         || id == 0
@@ -148,23 +142,11 @@ public final class EtcdStore {
     long main = ByteBuffer.wrap(revision).getLong();
     long sub = ByteBuffer.wrap(revision).getLong(SUB_AT);
     String name = "revision " + main;
-    byte[] key = {};
-    byte[] content = {};
-    long created = 0;
-    long modified = 0;
-    long count = 0;
-    long lease = 0;
-    for (ProtobufFields fields = new ProtobufFields(name, value); fields.next(); ) {
-      switch (fields.number()) {
-        case 1 -> key = fields.bytes();
-        case 2 -> created = fields.value();
-        case 3 -> modified = fields.value();
-        case 4 -> count = fields.value();
-        case 5 -> content = fields.bytes();
-        case 6 -> lease = fields.value();
-        default -> {}
-      }
-    }
+    var stored = EtcdMessages.parse(io.holdfast.api.mvccpb.KeyValue.parser(), value, name);
+    byte[] key = stored.getKey().toByteArray();
+    long created = stored.getCreateRevision();
+    long modified = stored.getModRevision();
+    long count = stored.getVersion();
     if (main < 1 || sub < 0 || sub > Integer.MAX_VALUE || key.length == 0) {
       throw new SnapshotDamagedException(name, "it is malformed or has no key");
     }
@@ -177,8 +159,9 @@ public final class EtcdStore {
           name,
           "it holds version " + count + " of " + modified + ", of a key created at " + created);
     }
-    consumer.accept(
-        StoredHistory.put(new KeyValue(key, created, main, count, content, lease), (int) sub));
+    byte[] content = stored.getValue().toByteArray();
+    KeyValue version = new KeyValue(key, created, main, count, content, stored.getLease());
+    consumer.accept(StoredHistory.put(version, (int) sub));
   }
 
   private long compaction(String name) throws IOException {

@@ -1,5 +1,8 @@
 package io.holdfast.server.backupfile.etcd;
 
+import com.google.protobuf.ByteString;
+import io.holdfast.api.authpb.UserAddOptions;
+import io.holdfast.api.etcdserverpb.AlarmMember;
 import io.holdfast.server.alarm.Alarm;
 import io.holdfast.server.alarm.AlarmBook;
 import io.holdfast.server.apply.Applier;
@@ -13,12 +16,13 @@ import io.holdfast.server.auth.User;
 import io.holdfast.server.backend.Backend;
 import io.holdfast.server.backend.RevisionMap;
 import io.holdfast.server.backend.StoredRecord;
+import io.holdfast.server.backupfile.etcd.wire.LeaseRecord;
 import io.holdfast.server.lease.StoredLease;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.mvcc.StoredHistory;
 import io.holdfast.server.node.port.SnapshotContent;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -151,30 +155,33 @@ public final class EtcdStoreWriter {
   }
 
   private void put(KeyValue version, int sub) throws IOException {
-    ProtobufMessage message =
-        new ProtobufMessage()
-            .bytes(1, version.key())
-            .number(2, version.createRevision())
-            .number(3, version.modRevision())
-            .number(4, version.version())
-            .bytes(5, version.value())
-            .number(6, version.leaseId());
-    file.put(revision(version.modRevision(), sub), message.toBytes());
+    var message =
+        withKey(version.key())
+            .setCreateRevision(version.createRevision())
+            .setModRevision(version.modRevision())
+            .setVersion(version.version())
+            .setValue(ByteString.copyFrom(version.value()))
+            .setLease(version.leaseId());
+    file.put(revision(version.modRevision(), sub), message.build().toByteArray());
   }
 
   private void delete(byte[] key, long main, int sub) throws IOException {
     byte[] revision = Arrays.copyOf(revision(main, sub), REVISION_BYTES + 1);
     revision[REVISION_BYTES] = DELETION;
-    file.put(revision, new ProtobufMessage().bytes(1, key).toBytes());
+    file.put(revision, withKey(key).build().toByteArray());
+  }
+
+  private static io.holdfast.api.mvccpb.KeyValue.Builder withKey(byte[] key) {
+    return io.holdfast.api.mvccpb.KeyValue.newBuilder().setKey(ByteString.copyFrom(key));
   }
 
   private void lease(StoredLease lease) throws IOException {
-    ProtobufMessage message =
-        new ProtobufMessage()
-            .number(1, lease.id())
-            .number(2, lease.ttlSeconds())
-            .number(3, lease.remainingSeconds());
-    file.put(number(lease.id()), message.toBytes());
+    LeaseRecord.Builder message =
+        LeaseRecord.newBuilder()
+            .setId(lease.id())
+            .setTtlSeconds(lease.ttlSeconds())
+            .setRemainingSeconds(lease.remainingSeconds());
+    file.put(number(lease.id()), message.build().toByteArray());
   }
 
   /**
@@ -219,10 +226,11 @@ public final class EtcdStoreWriter {
   }
 
   private static byte[] alarm(Alarm alarm) {
-    return new ProtobufMessage()
-        .number(1, alarm.memberId())
-        .number(2, alarm.type().code())
-        .toBytes();
+    return AlarmMember.newBuilder()
+        .setMemberID(alarm.memberId())
+        .setAlarmValue(alarm.type().code())
+        .build()
+        .toByteArray();
   }
 
   private static String ids(Collection<Long> memberIds) {
@@ -232,27 +240,28 @@ public final class EtcdStoreWriter {
   }
 
   private static byte[] user(User user) {
-    ProtobufMessage message =
-        new ProtobufMessage().text(1, user.name()).text(2, user.passwordHash());
-    user.roles().forEach(role -> message.always(3, bytes(role)));
-    // Always write the user's options (field 4), even if they are empty. Without that field, some
-    // etcd versions fail at the first request that checks a password.
-    byte[] options = new ProtobufMessage().number(1, user.noPassword() ? 1 : 0).toBytes();
-    return message.always(4, options).toBytes();
+    return io.holdfast.api.authpb.User.newBuilder()
+        .setName(ByteString.copyFromUtf8(user.name()))
+        .setPassword(ByteString.copyFromUtf8(user.passwordHash()))
+        .addAllRoles(user.roles())
+        // Always write the options, even if they are empty. Without them, some etcd versions fail
+        // at the first request that checks a password.
+        .setOptions(UserAddOptions.newBuilder().setNoPassword(user.noPassword()))
+        .build()
+        .toByteArray();
   }
 
   private static byte[] role(Role role) {
-    ProtobufMessage message = new ProtobufMessage().text(1, role.name());
+    var message =
+        io.holdfast.api.authpb.Role.newBuilder().setName(ByteString.copyFromUtf8(role.name()));
     for (Permission permission : role.permissions()) {
-      message.always(
-          2,
-          new ProtobufMessage()
-              .number(1, permission.kind().code())
-              .bytes(2, permission.range().start())
-              .bytes(3, permission.range().rangeEnd())
-              .toBytes());
+      message
+          .addKeyPermissionBuilder()
+          .setPermTypeValue(permission.kind().code())
+          .setKey(ByteString.copyFrom(permission.range().start()))
+          .setRangeEnd(ByteString.copyFrom(permission.range().rangeEnd()));
     }
-    return message.toBytes();
+    return message.build().toByteArray();
   }
 
   private static byte[] revision(long main, int sub) {

@@ -1,5 +1,6 @@
 package io.holdfast.server.backupfile.etcd;
 
+import io.holdfast.api.etcdserverpb.AlarmMember;
 import io.holdfast.server.alarm.Alarm;
 import io.holdfast.server.alarm.AlarmBook;
 import io.holdfast.server.alarm.AlarmType;
@@ -11,7 +12,6 @@ import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.auth.User;
 import io.holdfast.server.backend.StoredRecord;
-import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.snapshot.SnapshotDamagedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -67,76 +67,47 @@ final class EtcdUsers {
    * change, as etcd does.
    */
   private User user(String name, byte[] value) throws IOException {
-    String part = "user " + name;
-    String hash = "";
-    boolean noPassword = false;
-    TreeSet<String> granted = new TreeSet<>();
-    for (ProtobufFields user = new ProtobufFields(part, value); user.next(); ) {
-      switch (user.number()) {
-        case 2 -> hash = text(user.bytes());
-        case 3 -> granted.add(text(user.bytes()));
-        case 4 -> noPassword = isWithoutPassword(new ProtobufFields(part, user.bytes()));
-        default -> {}
-      }
-    }
-    return new User(name, hash, noPassword, List.copyOf(granted), revision);
-  }
-
-  static boolean isWithoutPassword(ProtobufFields options) throws IOException {
-    boolean without = false;
-    while (options.next()) {
-      if (options.number() == 1) {
-        without = options.value() != 0;
-      }
-    }
-    return without;
+    var user = EtcdMessages.parse(io.holdfast.api.authpb.User.parser(), value, "user " + name);
+    return new User(
+        name,
+        user.getPassword().toStringUtf8(),
+        user.getOptions().getNoPassword(),
+        List.copyOf(new TreeSet<>(user.getRolesList())),
+        revision);
   }
 
   private static Role role(String name, byte[] value) throws IOException {
     String part = "role " + name;
+    var role = EtcdMessages.parse(io.holdfast.api.authpb.Role.parser(), value, part);
     List<Permission> permissions = new ArrayList<>();
-    for (ProtobufFields role = new ProtobufFields(part, value); role.next(); ) {
-      if (role.number() == 2) {
-        permissions.add(permission(part, role.bytes()));
-      }
+    for (var permission : role.getKeyPermissionList()) {
+      permissions.add(permission(part, permission));
     }
     return new Role(name, permissions);
   }
 
-  static Permission permission(String part, byte[] value) throws IOException {
-    long kind = 0;
-    byte[] key = {};
-    byte[] end = {};
-    for (ProtobufFields permission = new ProtobufFields(part, value); permission.next(); ) {
-      switch (permission.number()) {
-        case 1 -> kind = permission.value();
-        case 2 -> key = permission.bytes();
-        case 3 -> end = permission.bytes();
-        default -> {}
-      }
-    }
+  static Permission permission(String part, io.holdfast.api.authpb.Permission permission)
+      throws IOException {
+    int kind = permission.getPermTypeValue();
     for (AccessKind known : AccessKind.values()) {
       if (known.code() == kind) {
-        return new Permission(KeyRange.of(key, end), known);
+        return new Permission(
+            EtcdRequests.range(permission.getKey(), permission.getRangeEnd()), known);
       }
     }
     throw new SnapshotDamagedException(part, "it has a permission of the unknown kind " + kind);
   }
 
+  private static Alarm alarm(byte[] value) throws IOException {
+    AlarmMember alarm = EtcdMessages.parse(AlarmMember.parser(), value, "an alarm");
+    return alarm(alarm.getAlarmValue(), alarm.getMemberID());
+  }
+
   /**
-   * Parses an alarm. In etcd a CORRUPT alarm stops all members, whichever it names. So it is
+   * Converts an alarm. In etcd a CORRUPT alarm stops all members, whichever it names. So it is
    * imported as an alarm for no specific member, which has the same effect here.
    */
-  private static Alarm alarm(byte[] value) throws IOException {
-    long member = 0;
-    long type = 0;
-    for (ProtobufFields alarm = new ProtobufFields("an alarm", value); alarm.next(); ) {
-      switch (alarm.number()) {
-        case 1 -> member = alarm.value();
-        case 2 -> type = alarm.value();
-        default -> {}
-      }
-    }
+  static Alarm alarm(int type, long member) throws IOException {
     if (type == AlarmType.CORRUPT.code()) {
       return new Alarm(AlarmType.CORRUPT, AlarmBook.NOBODY);
     }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How a new cluster is secured, and what prevents a second bootstrap; see ADR 85.
+ * How a new cluster is secured, and what prevents a second bootstrap; see ADR 94.
  *
  * @param rootPassword if present, clients are served only with authentication
  * @param encryption whether all values are encrypted before authentication is enabled

@@ -25,6 +25,7 @@ public final class Duties implements AutoCloseable {
   private final Scrubber scrubber;
   private final SecureBootstrap bootstrap;
   private final RevisionAgreement revision;
+  private final Optional<IdleMemoryRelease> memoryRelease;
   private final List<Turns> duties = new ArrayList<>();
   private Optional<ScheduledFuture<?>> ticks = Optional.empty();
 
@@ -73,7 +74,8 @@ public final class Duties implements AutoCloseable {
       add(scrubber);
     }
     AutoCompactor.of(member, replica.commands()).ifPresent(this::add);
-    member.environment().heap().ifPresent(heap -> add(IdleMemoryRelease.of(member, heap)));
+    memoryRelease = member.environment().heap().map(heap -> IdleMemoryRelease.of(member, heap));
+    memoryRelease.ifPresent(this::add);
   }
 
   /** Of its own, so that what takes long keeps no reader waiting. */
@@ -100,6 +102,11 @@ public final class Duties implements AutoCloseable {
     } catch (RuntimeException | Error e) {
       replica.context().node().fail(e);
     }
+  }
+
+  /** Frees the memory that only the startup needed, with a full GC. */
+  public void releaseStartupMemory() {
+    memoryRelease.ifPresent(IdleMemoryRelease::afterStartup);
   }
 
   public DataComparison comparison() {

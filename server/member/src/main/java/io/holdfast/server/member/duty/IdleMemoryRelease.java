@@ -23,14 +23,7 @@ final class IdleMemoryRelease implements Duty {
 
   private static final int TURNS_TO_REST = 30;
 
-  /**
-   * After this many idle seconds, a member that has just started with little data shrinks its heap
-   * for the first time. This is much sooner than usual, to get the full GC done before clients
-   * arrive. Otherwise each young GC under light load would copy the objects left from startup, and
-   * the first full GC would interrupt that load.
-   */
-  private static final int TURNS_TO_FIRST_REST = 2;
-
+  /** A larger old generation is not collected at startup, because that would delay it. */
   private static final long SMALL_HEAP_BYTES = 32L << 20;
 
   /**
@@ -65,7 +58,6 @@ final class IdleMemoryRelease implements Duty {
   private final long oldBytesMax;
 
   private long seenBytes;
-  private long turns;
   private int busyTurns;
   private int quietTurns;
   private long quietBytes;
@@ -104,8 +96,21 @@ final class IdleMemoryRelease implements Duty {
     return Duration.ofSeconds(1);
   }
 
+  /**
+   * Shrinks a small heap before the first client connects, so that no request waits for that full
+   * GC. Otherwise each young GC under light load would copy the objects left from startup.
+   */
+  synchronized void afterStartup() {
+    if (heap.oldBytes() <= SMALL_HEAP_BYTES && isWorthNarrowing()) {
+      narrow();
+      // What the startup allocated is no sign of load.
+      seenBytes = heap.allocatedBytes();
+      busyTurns = 0;
+    }
+  }
+
   @Override
-  public void run(long nowNanos) {
+  public synchronized void run(long nowNanos) {
     count(heap.allocatedBytes() - seenBytes);
     if (narrow && (busyTurns >= TURNS_TO_WORK || hasGrownBy(2 * GROWTH_BYTES_MIN))) {
       // Return the shrunken heap to its full size, because the member is under load or its old
@@ -113,12 +118,16 @@ final class IdleMemoryRelease implements Duty {
       // GC, whose pause gets longer with more data.
       heap.widen();
       narrow = false;
-    } else if (isAtRest() && isWorthNarrowing()) {
-      emptyCaches.run();
-      heap.narrow();
-      narrow = true;
-      narrowedToBytes = heap.oldBytes();
+    } else if (quietTurns == TURNS_TO_REST && isWorthNarrowing()) {
+      narrow();
     }
+  }
+
+  private void narrow() {
+    emptyCaches.run();
+    heap.narrow();
+    narrow = true;
+    narrowedToBytes = heap.oldBytes();
   }
 
   /**
@@ -129,7 +138,6 @@ final class IdleMemoryRelease implements Duty {
    * @param bytes the bytes allocated since the last run of this task, a second ago
    */
   private void count(long bytes) {
-    turns++;
     seenBytes += bytes;
     busyTurns = bytes >= BUSY_BYTES_MIN ? busyTurns + 1 : 0;
     if (quietTurns == TURNS_TO_REST) {
@@ -142,11 +150,6 @@ final class IdleMemoryRelease implements Duty {
       quietTurns = 0;
       quietBytes = 0;
     }
-  }
-
-  private boolean isAtRest() {
-    boolean justStarted = turns <= TURNS_TO_REST && heap.oldBytes() <= SMALL_HEAP_BYTES;
-    return quietTurns == TURNS_TO_REST || (justStarted && quietTurns == TURNS_TO_FIRST_REST);
   }
 
   private boolean isWorthNarrowing() {

@@ -27,7 +27,7 @@ public record Protection(boolean authentication, boolean encryptsAll, long keysU
 
   /**
    * Reads the state of authentication and encryption from a member's metrics. Returns empty if the
-   * member runs an earlier release, which lacks those metrics.
+   * response lacks those metrics, as a refusal does.
    *
    * @param text the response of {@code /metrics}
    * @param gauge returns the value of the metric with a given name

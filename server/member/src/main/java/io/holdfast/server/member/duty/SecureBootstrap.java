@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /**
  * Creates the user root and enables authentication for {@code --initial-root-password-file}; see
- * ADR 85.
+ * ADR 94.
  *
  * <p>The leader reads from the replicated state what remains to be done, so a new leader continues
  * after a crash. The commands are proposed anonymously. A delayed one that is applied after

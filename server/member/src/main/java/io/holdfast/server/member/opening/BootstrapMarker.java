@@ -90,7 +90,7 @@ final class BootstrapMarker {
         + " cluster restore BACKUP` beside the folder from holdfast init, or restore the same"
         + " backup on each, here with `"
         + restoreCommand(config)
-        + "`. Otherwise see docs/operations/disaster-recovery.md";
+        + "`. Otherwise see docs/operate/recover.md";
   }
 
   private static String restoreCommand(MemberConfig config) {

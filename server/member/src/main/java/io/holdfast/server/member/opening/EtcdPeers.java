@@ -30,7 +30,7 @@ final class EtcdPeers {
                     + url
                     + ", which appears to be an etcd member. Holdfast and etcd members cannot form one"
                     + " cluster: create a new cluster from etcd's data, see"
-                    + " docs/getting-started/migrating-from-etcd.md");
+                    + " docs/migrate/etcd.md");
           }
         });
   }

@@ -149,7 +149,7 @@ public sealed interface MemberOrigin {
                 + " `holdfast snapshot restore "
                 + config.dataDirectory()
                 + " --data-dir NEW`, and start with --data-dir NEW; see"
-                + " docs/getting-started/migrating-from-etcd.md");
+                + " docs/migrate/etcd.md");
       }
     } catch (IOException e) {
       throw new StartupException(

@@ -228,7 +228,7 @@ final class PodOrigin {
           "no pod has data, but "
               + marker.get()
               + " shows that the cluster has run before: restore a backup (see"
-              + " docs/operations/kubernetes.md), or delete that file to start an empty cluster");
+              + " docs/operate/kubernetes.md), or delete that file to start an empty cluster");
     }
     if (pods.ordinal() != 0) {
       throw new NotYet(pods.podName(0) + " has not bootstrapped the cluster yet");
@@ -260,7 +260,7 @@ final class PodOrigin {
             "no pod has data, but the archive "
                 + archive
                 + " shows that a cluster has run before: restore it (see"
-                + " docs/operations/kubernetes.md), or set --archive to an unused location to start"
+                + " docs/operate/kubernetes.md), or set --archive to an unused location to start"
                 + " an empty cluster");
       }
     } catch (IOException e) {
@@ -280,7 +280,7 @@ final class PodOrigin {
     if (serving.isEmpty()) {
       throw new NotYet(
           "other pods have data, but their cluster has no leader. If a majority of the volumes is"
-              + " lost, see docs/operations/kubernetes.md");
+              + " lost, see docs/operate/kubernetes.md");
     }
     if (serving.stream().map(Answer::clusterId).distinct().count() > 1) {
       throw new NotYet(

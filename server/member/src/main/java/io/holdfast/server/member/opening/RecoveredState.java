@@ -5,8 +5,8 @@ import io.holdfast.server.error.MemberRemovedException;
 import io.holdfast.server.error.StartupException;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.member.config.MemberEnvironment;
-import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.Restored;
+import io.holdfast.server.raft.log.EntryType;
 
 /**
  * From where a member goes on.

@@ -26,7 +26,7 @@ import io.holdfast.server.mvcc.MvccOptions;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.mvcc.RestoreMarks;
 import io.holdfast.server.raft.HardState;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.wal.Wal;
 import io.holdfast.server.wal.WalIdentity;
 import io.holdfast.server.wal.WalOptions;

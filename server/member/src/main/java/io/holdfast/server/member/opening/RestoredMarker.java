@@ -8,7 +8,7 @@ import java.nio.file.Path;
 
 /**
  * The empty file which shows that a data directory was restored, and has not accepted clients
- * since. The bootstrap flags then apply to it as to a new cluster; see ADR 85.
+ * since. The bootstrap flags then apply to it as to a new cluster; see ADR 94.
  */
 public record RestoredMarker(Disk disk, MemberConfig config) {
   private static final String NAME = "restored";

@@ -36,7 +36,7 @@ public final class SplitClusterGuard {
               + conflict
               + ". Decide which one has the data that you need, and back up the other"
               + " before you delete its volumes;"
-              + " see docs/operations/kubernetes.md");
+              + " see docs/operate/kubernetes.md");
     }
   }
 }

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs the parsing, resolving and checking that clients ask for (docs/adr/0062). The work reserves
+ * Runs the parsing, resolving and checking that clients ask for (docs/adr/0059). The work reserves
  * what it reports to the {@link WorkMeter} from the memory budget, and ends when its caller
  * disconnects.
  *

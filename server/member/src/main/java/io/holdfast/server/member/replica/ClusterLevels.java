@@ -17,17 +17,16 @@ import java.util.function.LongFunction;
  */
 final class ClusterLevels {
   private final MemberContext member;
-  private final LongFunction<Optional<String>> versionsOfOthers;
+  private final LongFunction<Optional<String>> versions;
 
   /**
    * Creates the instance for one member.
    *
-   * @param versionsOfOthers the version that another member has reported, by its ID; empty if it
-   *     has not
+   * @param versions the version that a member has reported, by its ID; empty if it has not
    */
-  ClusterLevels(MemberContext member, LongFunction<Optional<String>> versionsOfOthers) {
+  ClusterLevels(MemberContext member, LongFunction<Optional<String>> versions) {
     this.member = member;
-    this.versionsOfOthers = versionsOfOthers;
+    this.versions = versions;
   }
 
   /** Whether the cluster is new, or has data of an earlier release that is not yet raised. */
@@ -39,7 +38,10 @@ final class ClusterLevels {
   Optional<ClusterLevel> toRecord() {
     ClusterLevel recorded = member.applier().members().level().orElse(ClusterLevel.LEAST);
     ClusterLevel common = reportedByAll().orElse(recorded);
-    FeatureLevel features = Collections.max(List.of(common.features(), recorded.features()));
+    FeatureLevel features =
+        isBelowFloor()
+            ? ofKnownMembers()
+            : Collections.max(List.of(common.features(), recorded.features()));
     return Optional.of(new ClusterLevel(features.orFloor(), common.apiVersion()))
         .filter(next -> !next.equals(recorded));
   }
@@ -64,9 +66,16 @@ final class ClusterLevels {
     return Optional.of(new ClusterLevel(common, apiVersion));
   }
 
+  /** A new cluster does not wait for a member that has not started yet. */
+  private FeatureLevel ofKnownMembers() {
+    return member.applier().members().membership().members().values().stream()
+        .flatMap(one -> versionOf(one).stream())
+        .map(FeatureLevel::ofVersion)
+        .min(Comparator.naturalOrder())
+        .orElse(FeatureLevel.FLOOR);
+  }
+
   private Optional<String> versionOf(MemberRecord one) {
-    return one.memberId() == member.identity().memberId()
-        ? Optional.of(member.config().peerVersion())
-        : versionsOfOthers.apply(one.memberId());
+    return versions.apply(one.memberId());
   }
 }

@@ -3,7 +3,7 @@ package io.holdfast.server.member.replica;
 import io.holdfast.server.backend.CorruptRecordException;
 import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.node.port.SnapshotRecordConsumer;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.io.IOException;
 import java.util.function.Consumer;
 

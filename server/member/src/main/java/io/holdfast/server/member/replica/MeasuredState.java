@@ -4,7 +4,7 @@ import io.holdfast.server.node.port.PreparedState;
 import io.holdfast.server.node.port.ReceivedSnapshot;
 import io.holdfast.server.node.port.SnapshotContent;
 import io.holdfast.server.node.port.StateMachine;
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import io.holdfast.server.raft.membership.ConfState;
 import java.io.IOException;
 import java.util.List;

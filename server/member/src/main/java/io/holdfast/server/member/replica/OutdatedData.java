@@ -69,7 +69,7 @@ public record OutdatedData(MemberConfig config, Disk disk, FatalHandler exit)
             ? "delete this pod and its volume claim, so that it joins as a new member"
             : "move this one away and replace the member: run `holdfast cluster replace "
                 + config.name()
-                + "`, or see docs/operations/membership.md")
+                + "`, or see docs/operate/members.md")
         + ". To return the whole cluster to an earlier state, restore a backup";
   }
 
@@ -79,6 +79,6 @@ public record OutdatedData(MemberConfig config, Disk disk, FatalHandler exit)
         + "). This happens if members were started on earlier copies of their data directories, or"
         + " beside one that ran with --force-new-cluster. Stop all members and keep their data."
         + " Then force a new cluster from the member that has the writes you need, or restore a"
-        + " backup: see docs/operations/disaster-recovery.md. If neither happened, report a bug";
+        + " backup: see docs/operate/recover.md. If neither happened, report a bug";
   }
 }

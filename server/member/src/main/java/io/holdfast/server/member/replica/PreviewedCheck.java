@@ -6,8 +6,8 @@ import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.service.Preview.Finding;
-import io.holdfast.server.service.Preview.Kind;
+import io.holdfast.server.service.WriteFinding;
+import io.holdfast.server.service.WriteFinding.Kind;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +62,7 @@ final class PreviewedCheck {
         .thenAccept(
             found -> {
               if (!found) {
-                preview.add(Finding.refusal(kindOf(refusal), "", refusal));
+                preview.add(WriteFinding.refusal(kindOf(refusal), "", refusal));
               }
             });
   }

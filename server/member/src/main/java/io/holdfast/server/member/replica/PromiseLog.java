@@ -1,9 +1,9 @@
 package io.holdfast.server.member.replica;
 
 import io.holdfast.server.node.port.LogStore;
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.HardState;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.wal.VoteFile;
 import java.util.List;
 import java.util.Optional;

@@ -56,6 +56,7 @@ final class ReadMeter implements ResultMeter {
   private final Effort effort;
   private final Reservation reservation;
   private final long pageBytes;
+  private final boolean countsRest;
   private long reservedBytes;
   private long bytes;
   private long keys;
@@ -72,6 +73,7 @@ final class ReadMeter implements ResultMeter {
     this.effort = effort;
     this.reservation = memory.reservation();
     this.pageBytes = memory.pageBytes();
+    this.countsRest = memory.countsRest();
     this.reservedBytes = reservedBytes;
   }
 
@@ -112,6 +114,11 @@ final class ReadMeter implements ResultMeter {
   @Override
   public boolean isFull() {
     return bytes >= pageBytes;
+  }
+
+  @Override
+  public boolean countsRest() {
+    return countsRest;
   }
 
   /** Releases the memory that was reserved but not used, after the read has succeeded. */

@@ -1,10 +1,11 @@
 package io.holdfast.server.member.replica;
 
+import static io.holdfast.server.auth.HeapSizes.size;
+
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.AuthState;
-import io.holdfast.server.auth.Role;
-import io.holdfast.server.auth.Tenant;
-import io.holdfast.server.auth.User;
+import io.holdfast.server.auth.HeapSizes;
+import io.holdfast.server.auth.Tenants;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.memory.MemoryPlan;
 import io.holdfast.server.mvcc.KeyRange;
@@ -16,12 +17,16 @@ import java.util.List;
  * Thread-safe.
  */
 final class RulesMemory {
-  private static final int ITEM_BYTES = 64;
-
   private final MemberContext member;
 
   /** The bytes added by commands that this member has proposed and not yet applied. */
   private long pendingBytes;
+
+  /** The size of {@link #countedTenants} and {@link #countedRanges}, the encrypted prefixes. */
+  private long countedBytes;
+
+  private Tenants countedTenants;
+  private List<KeyRange> countedRanges;
 
   RulesMemory(MemberContext member) {
     this.member = member;
@@ -70,6 +75,10 @@ final class RulesMemory {
       return size(grant.permission().range());
     } else if (command instanceof Command.RoleInclusion inclusion && inclusion.active()) {
       return size(inclusion.included());
+    } else if (command instanceof Command.RoleUpdate update) {
+      return Math.max(0, size(update.after()) - size(update.before()));
+    } else if (command instanceof Command.UserRolesUpdate update) {
+      return Math.max(0, size(update.after()) - size(update.before()));
     } else if (command instanceof Command.TenantSet set) {
       return size(set.tenant());
     } else if (command instanceof Command.EncryptionChange change) {
@@ -89,6 +98,12 @@ final class RulesMemory {
     if (command instanceof Command.UserGrantRole grant && state.users().containsKey(grant.user())) {
       return size(state.user(grant.user()));
     }
+    if (command instanceof Command.UserRolesUpdate update) {
+      return size(update.user()) + size(update.before());
+    }
+    if (command instanceof Command.RoleUpdate update) {
+      return size(update.role()) + size(update.before());
+    }
     String role =
         command instanceof Command.RoleGrantPermission grant
             ? grant.role()
@@ -96,37 +111,18 @@ final class RulesMemory {
     return state.roles().containsKey(role) ? size(state.role(role)) : 0;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private long totalBytes() {
     AuthState state = member.applier().auth();
-    return state.users().values().stream().mapToLong(RulesMemory::size).sum()
-        + state.roles().values().stream().mapToLong(RulesMemory::size).sum()
-        + state.tenants().byName().values().stream().mapToLong(RulesMemory::size).sum()
-        + member.config().encryption().rules().ranges().stream().mapToLong(RulesMemory::size).sum();
-  }
-
-  private static long size(User user) {
-    return size(user.name()) + size(user.passwordHash()) + size(user.roles());
-  }
-
-  private static long size(Role role) {
-    return size(role.name())
-        + size(role.extension().includes())
-        + role.permissions().stream().mapToLong(permission -> size(permission.range())).sum();
-  }
-
-  private static long size(Tenant tenant) {
-    return size(tenant.name()) + size(tenant.owner()) + size(tenant.keys());
-  }
-
-  private static long size(KeyRange range) {
-    return ITEM_BYTES + range.keyBytes();
-  }
-
-  private static long size(List<String> names) {
-    return names.stream().mapToLong(RulesMemory::size).sum();
-  }
-
-  private static long size(String name) {
-    return (long) ITEM_BYTES + name.length();
+    List<KeyRange> ranges = member.config().encryption().rules().ranges();
+    // Both are immutable, and a comparison of their contents would cost as much as the sum.
+    if (state.tenants() != countedTenants || ranges != countedRanges) {
+      countedTenants = state.tenants();
+      countedRanges = ranges;
+      countedBytes =
+          countedTenants.byName().values().stream().mapToLong(HeapSizes::size).sum()
+              + ranges.stream().mapToLong(HeapSizes::size).sum();
+    }
+    return state.userAndRoleBytes() + countedBytes;
   }
 }

@@ -4,9 +4,9 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.math.LongMath;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.service.Preview.Finding;
-import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Refusals;
+import io.holdfast.server.service.WriteFinding;
+import io.holdfast.server.service.WriteFinding.Kind;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,7 +75,7 @@ public final class WritePreview implements Refusals {
   private final Series series;
   private final int earlierRevisions;
   private final boolean cumulative;
-  private final Set<Finding> findings = new LinkedHashSet<>();
+  private final Set<WriteFinding> findings = new LinkedHashSet<>();
   private final Multiset<Map.Entry<Kind, Boolean>> kinds = HashMultiset.create();
 
   private WritePreview(Series series, int earlierRevisions, boolean cumulative) {
@@ -115,11 +115,11 @@ public final class WritePreview implements Refusals {
   }
 
   @Override
-  public void add(Finding finding, StoreException error) {
+  public void add(WriteFinding finding, StoreException error) {
     add(finding);
   }
 
-  public void add(Finding finding) {
+  public void add(WriteFinding finding) {
     boolean first = kinds.add(Map.entry(finding.kind(), finding.refusal()), 1) == 0;
     if (!first && series.findings >= Series.FINDINGS_MAX) {
       series.notes.add("there are more findings than these; preview fewer changes at a time");
@@ -140,7 +140,7 @@ public final class WritePreview implements Refusals {
     return kinds.contains(Map.entry(kind, true));
   }
 
-  public List<Finding> findings() {
+  public List<WriteFinding> findings() {
     return List.copyOf(findings);
   }
 }

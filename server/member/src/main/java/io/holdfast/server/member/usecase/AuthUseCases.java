@@ -1,13 +1,17 @@
 package io.holdfast.server.member.usecase;
 
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.apply.PermissionGate;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.IssuedToken;
+import io.holdfast.server.auth.Origin;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.auth.Role;
+import io.holdfast.server.auth.RoleContent;
 import io.holdfast.server.auth.RoleExtension;
 import io.holdfast.server.auth.User;
 import io.holdfast.server.error.Causes;
@@ -17,6 +21,7 @@ import io.holdfast.server.member.config.BootstrapOptions;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.ReadPath;
 import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.service.AccessList;
 import io.holdfast.server.service.AuthService;
 import io.holdfast.server.service.AuthStatus;
 import io.holdfast.server.service.Response;
@@ -41,6 +46,7 @@ public final class AuthUseCases implements AuthService {
   private final MemberContext member;
   private final AuthChanges changes;
   private final ReadPath reads;
+  private final OtherMembers others;
   private final Tokens tokens;
   private final UnknownTokens unknownTokens;
   private final PasswordHasher passwords;
@@ -50,11 +56,13 @@ public final class AuthUseCases implements AuthService {
       MemberContext member,
       AuthChanges changes,
       ReadPath reads,
+      OtherMembers others,
       Tokens tokens,
       PasswordHasher passwords) {
     this.member = member;
     this.changes = changes;
     this.reads = reads;
+    this.others = others;
     this.tokens = tokens;
     this.unknownTokens = new UnknownTokens(member.config().auth().issuers());
     this.passwords = passwords;
@@ -72,14 +80,17 @@ public final class AuthUseCases implements AuthService {
 
   @Override
   public Caller recognize(String token) {
+    Caller caller;
     try {
-      return tokens.recognize(token);
+      caller = tokens.recognize(token);
     } catch (StoreException rejected) {
       if (rejected.error() == EtcdError.INVALID_AUTH_TOKEN) {
         unknownTokens.report(token, member.environment().wallMillis());
       }
       throw rejected;
     }
+    state().checkNotSignedOut(caller);
+    return caller;
   }
 
   @Override
@@ -208,6 +219,37 @@ public final class AuthUseCases implements AuthService {
   private CompletionStage<Response<String>> wrongPassword(String password) {
     unknownTokens.reportPassword(password, member.environment().wallMillis());
     return refused(EtcdError.AUTHENTICATION_FAILED);
+  }
+
+  @Override
+  public CompletionStage<Void> signOut(String token, Origin origin) {
+    return catchUp()
+        .thenCompose(current -> revoke(token, origin))
+        .thenCompose(revoked -> others.awaitCurrent())
+        .thenApply(lagging -> null);
+  }
+
+  private CompletionStage<Void> revoke(String text, Origin origin) {
+    AuthState state = state();
+    if (!state.isEnabled()) {
+      throw EtcdError.AUTHENTICATION_IS_NOT_ENABLED.asException();
+    }
+    IssuedToken token =
+        tokens.describe(text).orElseThrow(EtcdError.INVALID_AUTH_TOKEN::asException);
+    if (state.revoked().contains(token.id())) {
+      return CompletableFuture.completedStage(null);
+    }
+    if (!member.applier().members().featureLevel().includes(FeatureLevel.ACCESS_UPDATES)) {
+      throw EtcdError.NOT_CAPABLE.asException();
+    }
+    long nowMillis = member.environment().wallMillis();
+    state.revoked().checkRoom(token.user(), nowMillis);
+    Caller caller =
+        token.user().isEmpty()
+            ? Caller.ANONYMOUS
+            : new Caller.SignedIn(token.user(), state.revision());
+    return change(caller.from(origin), new Command.SignOut(token, nowMillis))
+        .thenApply(Response::body);
   }
 
   private static boolean isOld(Throwable failure) {
@@ -415,6 +457,42 @@ public final class AuthUseCases implements AuthService {
   public CompletionStage<Response<Void>> roleRevokePermission(
       Caller caller, String role, KeyRange range) {
     return change(caller, new Command.RoleRevokePermission(role, range));
+  }
+
+  @Override
+  public CompletionStage<Response<AccessList>> accessList(Caller caller, String filter) {
+    return reads.read(
+        true,
+        true,
+        store -> {
+          AuthState state = state();
+          state.checkRoot(caller);
+          return new Response<>(
+              member.header(store.currentRevision()), AccessList.of(state, filter));
+        });
+  }
+
+  @Override
+  public CompletionStage<Response<Void>> roleUpdate(
+      Caller caller, String role, RoleContent before, RoleContent after) {
+    return update(caller, new Command.RoleUpdate(role, before, after));
+  }
+
+  @Override
+  public CompletionStage<Response<Void>> userUpdateRoles(
+      Caller caller, String user, List<String> before, List<String> after) {
+    return update(caller, new Command.UserRolesUpdate(user, before, after));
+  }
+
+  /** Proposes a command that members of an earlier release cannot read. */
+  private CompletionStage<Response<Void>> update(Caller caller, Command command) {
+    return reads
+        .read(true, false, store -> member.applier().members().featureLevel())
+        .thenCompose(
+            level ->
+                level.includes(FeatureLevel.ACCESS_UPDATES)
+                    ? change(caller, command)
+                    : refused(EtcdError.UPGRADE_UNFINISHED));
   }
 
   private CompletionStage<Response<Void>> change(Caller caller, Command command) {

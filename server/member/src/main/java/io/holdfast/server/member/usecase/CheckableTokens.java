@@ -2,17 +2,19 @@ package io.holdfast.server.member.usecase;
 
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.IssuedToken;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.token.Claims;
 import io.holdfast.server.token.SignedTokens;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Signed tokens, which every member checks by itself: nothing about them is logged or kept, and a
+ * Signed tokens, which every member checks by itself: only their revocation is logged, and a
  * restart does not end them. Each names the auth revision that it was made at; after any change of
  * users and roles its holder has to sign in again for keys, as with etcd, and for everything when
  * it was the holder's own password.
@@ -62,7 +64,15 @@ public final class CheckableTokens implements Tokens {
       throw EtcdError.INVALID_AUTH_TOKEN.asException();
     }
     Caller.SignedIn user = state.signedInAt(claims.user(), claims.authRevision());
-    return shared ? state.renewed(user) : user;
+    return shared ? state.renewed(user) : user.withTokenId(IssuedToken.idOfJwt(token));
+  }
+
+  @Override
+  public Optional<IssuedToken> describe(String token) {
+    return Optional.ofNullable(verified(token))
+        .map(
+            claims ->
+                new IssuedToken(IssuedToken.idOfJwt(token), claims.user(), claims.endMillis()));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.holdfast.server.member.usecase;
 
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.IssuedToken;
 import io.holdfast.server.auth.Role;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.member.replica.MemberContext;
@@ -54,6 +55,18 @@ final class ExternalTokens implements Tokens {
         .orElseGet(() -> own.recognize(token));
   }
 
+  @Override
+  public Optional<IssuedToken> describe(String token) {
+    Optional<OpenIdTokens> issuer = issuerOf(token);
+    if (issuer.isEmpty()) {
+      return own.describe(token);
+    }
+    return issuer
+        .get()
+        .verify(token, member.environment().wallMillis())
+        .map(user -> new IssuedToken(IssuedToken.idOfJwt(token), user.name(), user.endMillis()));
+  }
+
   /** Looks a token up among those that were verified before, which needs no parsing. */
   private Optional<ExternalUser> known(String token, long nowMillis) {
     for (OpenIdTokens issuer : issuers) {
@@ -74,7 +87,10 @@ final class ExternalTokens implements Tokens {
     if (!hasRole(user, state)) {
       issuerOf(token).ifPresent(issuer -> issuer.reportNoRole(token));
     }
-    return state.fromOutside(user.name(), user.roles()).withSubject(user.subject());
+    return state
+        .fromOutside(user.name(), user.roles())
+        .withSubject(user.subject())
+        .withTokenId(IssuedToken.idOfJwt(token));
   }
 
   private static boolean hasRole(ExternalUser user, AuthState state) {
@@ -99,7 +115,8 @@ final class ExternalTokens implements Tokens {
   @Override
   public boolean isTokenOf(String user, String password) {
     return issuers.stream()
-        .anyMatch(issuer -> issuer.isTokenOf(user, password, member.environment().wallMillis()));
+            .anyMatch(issuer -> issuer.isTokenOf(user, password, member.environment().wallMillis()))
+        && !member.applier().auth().revoked().contains(IssuedToken.idOfJwt(password));
   }
 
   @Override

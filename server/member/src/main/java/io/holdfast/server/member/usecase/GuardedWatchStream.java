@@ -31,7 +31,7 @@ final class GuardedWatchStream implements WatchStream {
   private final Supplier<AuthState> auth;
   private final List<RequestObserver> observers;
   private final HiddenValues hidden;
-  private final DeletedApplications deleted;
+  private final HiddenRevisions revisions;
   private final List<WatchCheck> checks;
   private final Consumer<GuardedWatchStream> closed;
 
@@ -52,11 +52,10 @@ final class GuardedWatchStream implements WatchStream {
       Supplier<AuthState> auth,
       Extensions extensions,
       HiddenValues hidden,
-      DeletedApplications deleted,
       Consumer<GuardedWatchStream> closed) {
     this.observers = extensions.all(RequestObserver.class);
     this.hidden = hidden;
-    this.deleted = deleted;
+    this.revisions = HiddenRevisions.anyOf(extensions.all(HiddenRevisions.class));
     this.checks =
         extensions.all(WatchCheck.Factory.class).stream().map(one -> one.forStream(sink)).toList();
     this.caller = caller;
@@ -89,7 +88,7 @@ final class GuardedWatchStream implements WatchStream {
       watchesHidden = true;
     }
     long oldest =
-        deleted.hiddenUntil(
+        revisions.hiddenUntil(
             admitted.orElse(Caller.ANONYMOUS), request.range(), request.startRevision());
     if (oldest > 0) {
       stream.createCompacted(request, oldest);

@@ -32,7 +32,6 @@ public final class GuardedWatches implements WatchService, AppliedListener {
   private final LongFunction<ResponseHeader> headers;
   private final Extensions extensions;
   private final HiddenValues hidden;
-  private final DeletedApplications deleted;
   private final CatchUpGate gate;
   private final Set<DeferredWatchStream> deferred = new LinkedHashSet<>();
   private final Set<GuardedWatchStream> streams = ConcurrentHashMap.newKeySet();
@@ -46,7 +45,6 @@ public final class GuardedWatches implements WatchService, AppliedListener {
     this.headers = replica.context()::header;
     this.gate = replica.commands().gate();
     this.hidden = hidden;
-    this.deleted = new DeletedApplications(replica.context());
     this.extensions = extensions;
     this.judged = auth.get();
     gate.joined().thenRun(this::releaseDeferred);
@@ -60,8 +58,7 @@ public final class GuardedWatches implements WatchService, AppliedListener {
   @Override
   public WatchStream open(Supplier<Caller> caller, WatchSink sink) {
     GuardedWatchStream stream =
-        new GuardedWatchStream(
-            hub::open, sink, caller, auth, extensions, hidden, deleted, streams::remove);
+        new GuardedWatchStream(hub::open, sink, caller, auth, extensions, hidden, streams::remove);
     streams.add(stream);
     return gate.hasJoined() ? stream : defer(stream, sink);
   }

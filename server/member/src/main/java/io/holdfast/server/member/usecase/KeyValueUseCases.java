@@ -35,6 +35,7 @@ record KeyValueUseCases(
     Replica replica,
     List<ReadCheck> readChecks,
     HiddenValues hidden,
+    HiddenRevisions revisions,
     Caller caller,
     Optional<ResponseMemory> memory,
     Set<Exemption> exemptions,
@@ -42,8 +43,18 @@ record KeyValueUseCases(
     Consumer<String> notes)
     implements KeyValueService {
 
-  KeyValueUseCases(Replica replica, List<ReadCheck> readChecks, HiddenValues hidden) {
-    this(replica, readChecks, hidden, Caller.ANONYMOUS, Optional.empty(), Set.of(), "", note -> {});
+  KeyValueUseCases(
+      Replica replica, List<ReadCheck> readChecks, HiddenValues hidden, HiddenRevisions revisions) {
+    this(
+        replica,
+        readChecks,
+        hidden,
+        revisions,
+        Caller.ANONYMOUS,
+        Optional.empty(),
+        Set.of(),
+        "",
+        note -> {});
   }
 
   private MemberContext member() {
@@ -53,18 +64,27 @@ record KeyValueUseCases(
   @Override
   public KeyValueService as(Caller other) {
     return new KeyValueUseCases(
-        replica, readChecks, hidden, other, memory, exemptions, message, notes);
+        replica, readChecks, hidden, revisions, other, memory, exemptions, message, notes);
   }
 
   @Override
   public KeyValueService within(ResponseMemory other) {
     return new KeyValueUseCases(
-        replica, readChecks, hidden, caller, Optional.of(other), exemptions, message, notes);
+        replica,
+        readChecks,
+        hidden,
+        revisions,
+        caller,
+        Optional.of(other),
+        exemptions,
+        message,
+        notes);
   }
 
   @Override
   public KeyValueService writing(Set<Exemption> asked, String why, Consumer<String> reader) {
-    return new KeyValueUseCases(replica, readChecks, hidden, caller, memory, asked, why, reader);
+    return new KeyValueUseCases(
+        replica, readChecks, hidden, revisions, caller, memory, asked, why, reader);
   }
 
   @Override
@@ -82,7 +102,7 @@ record KeyValueUseCases(
         (store, meter) -> {
           checkIntact();
           checkReadable(query);
-          new DeletedApplications(member()).check(caller, range);
+          revisions.check(caller, range);
           boolean masked = hidden.mustMask(caller, range);
           RangeResult result = timedRange(store, query, meter);
           checkStill(() -> checkReadable(query));
@@ -122,7 +142,7 @@ record KeyValueUseCases(
         (store, meter) -> {
           checkIntact();
           checkPermitted(txn);
-          new DeletedApplications(member()).check(caller, txn);
+          revisions.check(caller, txn);
           boolean masked = hidden.mustMask(caller, txn);
           CommandResult.Txn result = TxnReader.read(store, txn, meter);
           checkStill(() -> checkPermitted(txn));

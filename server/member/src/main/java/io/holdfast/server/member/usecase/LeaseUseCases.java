@@ -15,6 +15,7 @@ import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.ReadPath;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
+import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.DefaultTtlLeases;
 import io.holdfast.server.service.GrantedLease;
@@ -134,15 +135,38 @@ record LeaseUseCases(
 
   @Override
   public CompletionStage<Response<List<Long>>> leases() {
+    return list(false);
+  }
+
+  @Override
+  public CompletionStage<Response<List<Long>>> readableLeases() {
+    return list(true);
+  }
+
+  private CompletionStage<Response<List<Long>>> list(boolean onlyReadable) {
     return reads.read(
         true,
         Optional.empty(),
         (store, meter) -> {
-          auth().checkUser(caller);
+          AuthState state = auth();
+          state.checkUser(caller);
           meter.examined(lessor.leaseCount());
           meter.add(LISTED_LEASE_BYTES * lessor.leaseCount());
-          return new Response<>(member.header(store.currentRevision()), lessor.leases());
+          List<Long> ids = lessor.leases();
+          if (onlyReadable && !state.isRoot(caller)) {
+            ids.forEach(id -> meter.examined(lessor.keyCount(id)));
+            ids = ids.stream().filter(id -> isReadable(state, id)).toList();
+          }
+          return new Response<>(member.header(store.currentRevision()), ids);
         });
+  }
+
+  /** A lease has no owner, so nothing shows whose it is while it has no keys. */
+  private boolean isReadable(AuthState state, long leaseId) {
+    List<Key> keys = lessor.unsortedKeys(leaseId);
+    return !keys.isEmpty()
+        && keys.stream()
+            .allMatch(key -> state.allows(caller, KeyRange.single(key), AccessKind.READ));
   }
 
   private AuthState auth() {

@@ -80,12 +80,7 @@ public final class OverviewUseCases implements OverviewService {
     return others
         .apply(memberId)
         .report(0)
-        .thenApply(
-            report ->
-                report
-                    .usage()
-                    .map(OverviewUseCases::figures)
-                    .orElseGet(MemberStanding.WithoutFigures::new))
+        .thenApply(report -> figures(report.usage().orElseThrow()))
         .toCompletableFuture()
         .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
         .exceptionally(unreachable -> new MemberStanding.Silent());

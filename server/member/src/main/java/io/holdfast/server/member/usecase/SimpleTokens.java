@@ -3,6 +3,7 @@ package io.holdfast.server.member.usecase;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.IssuedToken;
 import io.holdfast.server.auth.Token;
 import io.holdfast.server.auth.TokenBook;
 import io.holdfast.server.error.EtcdError;
@@ -77,9 +78,26 @@ public final class SimpleTokens implements Tokens {
   @Override
   public Caller recognize(String token) {
     long revision = member.applier().auth().revision();
-    return userOf(token)
-        .map(user -> new Caller.SignedIn(user, revision))
+    byte[] key = Token.parse(token).orElseThrow(EtcdError.INVALID_AUTH_TOKEN::asException).key();
+    return book.use(key, member.nanoTime())
+        .map(user -> new Caller.SignedIn(user, revision).withTokenId(IssuedToken.idOfKey(key)))
         .orElseThrow(EtcdError.INVALID_AUTH_TOKEN::asException);
+  }
+
+  /**
+   * Other members may accept a token that this one has forgotten, through a restart or because it
+   * was not used here. A revoked one leaves every book, so it ends now.
+   */
+  @Override
+  public Optional<IssuedToken> describe(String token) {
+    return Token.parse(token)
+        .filter(shown -> shown.index() <= member.applier().appliedIndex())
+        .map(
+            shown ->
+                new IssuedToken(
+                    IssuedToken.idOfKey(shown.key()),
+                    userOf(token).orElse(""),
+                    member.environment().wallMillis()));
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.holdfast.server.member.usecase;
 
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.auth.IssuedToken;
 import io.holdfast.server.service.Response;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -26,6 +28,9 @@ public interface Tokens {
    * @throws io.holdfast.server.error.StoreException INVALID_AUTH_TOKEN, AUTH_REVISION_OLD
    */
   Caller recognize(String token);
+
+  /** Describes a token for its revocation; empty if it is known that no member accepts it. */
+  Optional<IssuedToken> describe(String token);
 
   /** Whether a token is of a change that this member has not applied yet. Cheap. */
   boolean isAhead(String token);

@@ -17,6 +17,7 @@ import io.holdfast.server.service.Extensions;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.LeaseService;
 import io.holdfast.server.service.LockService;
+import io.holdfast.server.service.RoleDependents;
 import io.holdfast.server.service.WatchService;
 import io.holdfast.server.service.WritePhase;
 import io.holdfast.server.service.recipe.Elections;
@@ -70,13 +71,23 @@ public final class UseCases {
     hiddenValues = new HiddenValues(member.applier()::auth);
     extensions.add(ClientWork.class, replica.clientWork());
     AuthChanges changes = new AuthChanges(member, commands);
+    commands
+        .chain()
+        .add(
+            WritePhase.VALIDATION,
+            new RoleDeletionCheck(member, reads, extensions.all(RoleDependents.class)));
     others = new OtherMembers(member, peers::integrity, timer);
     watches = new GuardedWatches(replica, hiddenValues, extensions);
     member.applier().addListener(watches);
     localLeases = new LocalLeases(member, reads, replica.lessor());
     memberships = new MembershipChanges(member, replica.pending(), peers, timer);
     backups = new Backups(member);
-    keyValues = new KeyValueUseCases(replica, extensions.all(ReadCheck.class), hiddenValues);
+    keyValues =
+        new KeyValueUseCases(
+            replica,
+            extensions.all(ReadCheck.class),
+            hiddenValues,
+            HiddenRevisions.anyOf(extensions.all(HiddenRevisions.class)));
     leases =
         new LeaseUseCases(
             member,
@@ -104,6 +115,7 @@ public final class UseCases {
             member,
             changes,
             reads,
+            others,
             outside.isEmpty() ? own : new ExternalTokens(member, outside, own),
             passwords(member, resources));
     RecipeTools tools =

@@ -1,4 +1,4 @@
-package io.holdfast.server.rest;
+package io.holdfast.server.rest.http;
 
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;

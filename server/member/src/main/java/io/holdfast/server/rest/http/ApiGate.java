@@ -2,7 +2,6 @@ package io.holdfast.server.rest.http;
 
 import io.grpc.Status;
 import io.holdfast.server.memory.MemoryBudget;
-import io.holdfast.server.rest.AccessControl;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;

@@ -1,5 +1,6 @@
 package io.holdfast.server.rest.http;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -48,6 +49,7 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.HttpMethod;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -191,6 +193,24 @@ public final class Exchange {
         .filter(name -> member.certificateAuth());
   }
 
+  /** Returns a digest of the token and the certified name with which the calls are made. */
+  public String credentialsDigest() {
+    String both =
+        Optional.ofNullable(identity.getAttribute(CERTIFIED_NAME)) + "\n" + token().orElse("");
+    return Hashing.sha256().hashString(both, StandardCharsets.UTF_8).toString();
+  }
+
+  private Optional<String> token() {
+    return Optional.ofNullable(identity)
+        .map(known -> known.getCredential(TokenCredential.class))
+        .map(TokenCredential::getToken);
+  }
+
+  /** Returns the client's address, as the audit log records it. */
+  public String remoteAddress() {
+    return String.valueOf(routing.request().remoteAddress());
+  }
+
   /** Returns a request header, or null if it is absent. */
   public String header(CharSequence name) {
     return routing.request().getHeader(name);
@@ -253,7 +273,7 @@ public final class Exchange {
       if (queued.isDone()) {
         turn = queued;
       } else {
-        CompletionStage<?> led = useCases().keyValues().as(Caller.CLUSTER).range(ANY_KEY, true);
+        CompletionStage<?> led = useCases().keyValues().as(Caller.CLUSTER).range(ANY_KEY, false);
         // A new task, because the turn begins while another request is being finished.
         turn =
             here(led)
@@ -336,6 +356,27 @@ public final class Exchange {
               page.countWork(working.bytes());
               return result;
             });
+  }
+
+  /**
+   * Waits until the memory for a response body that exists already is reserved. Fails with
+   * TOO_MANY_REQUESTS if that takes too long.
+   */
+  public CompletionStage<Void> awaitBodyMemory(long bytes) {
+    if (working == null) {
+      working = memory.open();
+    }
+    // A new task, because the thread that ends the wait may hold locks.
+    return working
+        .addWhenFree(bytes)
+        .thenAcceptAsync(
+            granted -> {
+              if (!granted) {
+                memory.budget().countRefusal();
+                throw EtcdError.TOO_MANY_REQUESTS.asException();
+              }
+            },
+            task -> context.runOnContext(next -> task.run()));
   }
 
   /**
@@ -430,9 +471,8 @@ public final class Exchange {
   }
 
   private boolean hasValidCredential() {
-    TokenCredential token = identity == null ? null : identity.getCredential(TokenCredential.class);
     try {
-      return token == null || useCases().auth().recognize(token.getToken()) != null;
+      return token().map(token -> useCases().auth().recognize(token) != null).orElse(true);
     } catch (StoreException revoked) {
       return false;
     }
@@ -462,13 +502,12 @@ public final class Exchange {
       Metadata headers,
       GatewayCall callMemory,
       ClientCall.Listener<R> listener) {
+    token().ifPresent(token -> headers.put(AUTHORIZATION, "Bearer " + token));
     if (identity != null) {
-      Optional.ofNullable(identity.getCredential(TokenCredential.class))
-          .ifPresent(token -> headers.put(AUTHORIZATION, "Bearer " + token.getToken()));
       Optional.ofNullable(identity.<String>getAttribute(CERTIFIED_NAME))
           .ifPresent(name -> CertifiedName.put(headers, name));
     }
-    CallerAddress.put(headers, String.valueOf(routing.request().remoteAddress()));
+    CallerAddress.put(headers, remoteAddress());
     WriteHeaders.forwardRequest(routing.request()::getHeader, headers);
     callMemory.attachTo(headers);
     CallOptions options =

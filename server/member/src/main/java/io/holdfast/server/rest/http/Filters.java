@@ -14,6 +14,7 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerResponseContext;
 import jakarta.ws.rs.container.ResourceInfo;
+import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.io.ByteArrayInputStream;
@@ -107,6 +108,8 @@ public class Filters {
     Optional<Problem> refusal = payload.flatMap(body -> exchange.reserve(body, succeeded));
     if (refusal.isPresent()) {
       response.setStatus(refusal.get().status());
+      // A client that kept the tag of a body that it never got would be sent 304 from then on.
+      response.getHeaders().remove(HttpHeaders.ETAG);
       payload = Optional.of(refusal.get().payloadFor(exchange));
     }
     payload.ifPresent(

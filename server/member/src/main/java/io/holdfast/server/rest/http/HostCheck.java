@@ -1,4 +1,4 @@
-package io.holdfast.server.rest;
+package io.holdfast.server.rest.http;
 
 import io.holdfast.server.reserved.CommandHeader;
 import io.netty.util.NetUtil;

@@ -19,11 +19,13 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.google.protobuf.ByteString;
-import io.holdfast.formats.text.SavedText;
+import io.holdfast.api.internal.TextFile;
 import io.holdfast.server.rest.stream.JsonPieces;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Base64;
 import java.util.stream.Collectors;
 
 /** Maps the records of the REST API to and from JSON. Jackson is loaded on first use. */
@@ -77,7 +79,7 @@ public final class JsonBodies {
       throws IOException {
     String detail = "The body must be " + expected + " in UTF-8.";
     try {
-      T value = MAPPER.readValue(SavedText.of(body.readAllBytes()), type);
+      T value = MAPPER.readValue(TextFile.decode(body.readAllBytes()), type);
       if (value != null) {
         return value;
       }
@@ -100,7 +102,9 @@ public final class JsonBodies {
                   + ".";
         }
       }
-    } catch (JsonProcessingException | IllegalArgumentException malformed) {
+    } catch (JsonProcessingException
+        | CharConversionException
+        | IllegalArgumentException malformed) {
       throw Problem.badRequest(problemName, detail);
     }
     throw Problem.badRequest(problemName, detail);
@@ -123,7 +127,11 @@ public final class JsonBodies {
     @Override
     public void serialize(ByteString value, JsonGenerator generator, SerializerProvider provider)
         throws IOException {
-      JsonText.writeValue(generator, value, JsonPieces::ofBytes);
+      JsonText.writeValue(
+          generator,
+          value,
+          bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray()),
+          JsonPieces::ofBytes);
     }
   }
 
@@ -132,7 +140,7 @@ public final class JsonBodies {
     public void serialize(
         JsonPieces.Utf8Value value, JsonGenerator generator, SerializerProvider provider)
         throws IOException {
-      JsonText.writeValue(generator, value.bytes(), JsonPieces::ofUtf8);
+      JsonText.writeValue(generator, value.bytes(), ByteString::toStringUtf8, JsonPieces::ofUtf8);
     }
   }
 }

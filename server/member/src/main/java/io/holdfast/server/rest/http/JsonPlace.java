@@ -1,4 +1,4 @@
-package io.holdfast.server.rest;
+package io.holdfast.server.rest.http;
 
 import com.fasterxml.jackson.core.JsonParser;
 
@@ -14,7 +14,7 @@ public final class JsonPlace {
   }
 
   /** The field under way with its line and column, to be put behind a word. */
-  static String of(JsonParser tokens) {
+  public static String of(JsonParser tokens) {
     String field = field(tokens);
     return (field.isEmpty() ? "" : " at the field " + field)
         + ", line "
@@ -24,7 +24,7 @@ public final class JsonPlace {
   }
 
   /** The field under way, for example {@code success[0].request_put.key}. */
-  static String field(JsonParser tokens) {
+  public static String field(JsonParser tokens) {
     String pointer = tokens.getParsingContext().pathAsPointer().toString();
     return pointer.replaceAll("/(\\d+)", "[$1]").replace('/', '.').replaceFirst("^\\.", "");
   }

@@ -31,25 +31,38 @@ public final class JsonText extends Writer {
 
   JsonText() {}
 
-  /** Writes a key or value as the generator's next value. */
+  /**
+   * Writes a key or value as the generator's next value.
+   *
+   * @param text converts a small value to the content of a JSON string
+   * @param encoding converts a large one to a whole JSON string, in pieces
+   */
   static void writeValue(
-      JsonGenerator generator, ByteString bytes, Function<ByteString, Iterator<String>> encoding)
+      JsonGenerator generator,
+      ByteString bytes,
+      Function<ByteString, String> text,
+      Function<ByteString, Iterator<String>> encoding)
       throws IOException {
-    if (bytes.size() > COPIED_BYTES_MAX && generator.getOutputTarget() instanceof JsonText text) {
+    if (bytes.size() > COPIED_BYTES_MAX && generator.getOutputTarget() instanceof JsonText json) {
       // The generator has to write the colon or comma before the value.
       generator.writeRawValue("");
       generator.flush();
-      text.add(() -> encoding.apply(bytes), bytes.size());
+      json.add(() -> encoding.apply(bytes), bytes.size());
     } else {
-      StringBuilder json = new StringBuilder();
-      encoding.apply(bytes).forEachRemaining(json::append);
-      generator.writeRawValue(json.toString());
+      generator.writeString(text.apply(bytes));
     }
   }
 
   /** Returns the text, in pieces of which none ends inside a character. */
   public Iterator<String> pieces() {
     return Iterators.concat(Iterators.transform(parts.iterator(), Iterable::iterator));
+  }
+
+  /** Returns the whole text in UTF-8. Unlike this object, that has a copy of each large value. */
+  public ByteString toUtf8() {
+    List<ByteString> encoded = new ArrayList<>();
+    pieces().forEachRemaining(piece -> encoded.add(ByteString.copyFromUtf8(piece)));
+    return ByteString.copyFrom(encoded);
   }
 
   long heldBytes() {

@@ -1,6 +1,7 @@
 package io.holdfast.server.rest.http;
 
 import com.google.protobuf.ByteString;
+import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.rest.stream.JsonPieces;
 import io.holdfast.server.rest.stream.PacedWriter;
 import io.vertx.core.buffer.Buffer;
@@ -32,7 +33,13 @@ public record Payload(String type, OptionalLong length, long heldBytes, Consumer
   }
 
   public static Payload bytes(String type, ByteString bytes) {
-    return of(type, bytes.size(), () -> PacedWriter.chunks(bytes));
+    return new Payload(
+        type,
+        OptionalLong.of(bytes.size()),
+        bytes.size(),
+        bytes.size() <= MemoryBudget.SMALL_BYTES
+            ? exchange -> exchange.response().end(Buffer.buffer(bytes.toByteArray()))
+            : exchange -> exchange.write(PacedWriter.chunks(bytes), true));
   }
 
   /**

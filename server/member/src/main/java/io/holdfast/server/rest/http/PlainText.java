@@ -1,12 +1,12 @@
-package io.holdfast.server.rest;
+package io.holdfast.server.rest.http;
 
 import io.vertx.core.http.HttpServerRequest;
 
 /** Answers in plain text, with the headers that Go's HTTP server gives them. */
-final class PlainText {
+public final class PlainText {
   private PlainText() {}
 
-  static void send(HttpServerRequest request, int status, String text) {
+  public static void send(HttpServerRequest request, int status, String text) {
     request
         .response()
         .setStatusCode(status)
@@ -15,7 +15,7 @@ final class PlainText {
         .end(text);
   }
 
-  static void methodNotAllowed(HttpServerRequest request, String allowed) {
+  public static void methodNotAllowed(HttpServerRequest request, String allowed) {
     request.response().putHeader("Allow", allowed);
     send(request, 405, "Method Not Allowed\n");
   }

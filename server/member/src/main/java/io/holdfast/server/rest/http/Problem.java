@@ -172,6 +172,7 @@ public final class Problem extends RuntimeException {
       case NOT_SUPPORTED_FOR_LEARNER, NOT_LEADER -> 503;
       case TIMEOUT, TIMEOUT_LEADER_FAILURE, TIMEOUT_CONNECTION_LOST, TIMEOUT_APPLIED_INDEX -> 504;
       case KEY_NOT_FOUND -> 404;
+      case PASSWORD_TOO_LONG -> 400;
       // What the store says of a request without a token.
       case USER_NAME_IS_EMPTY -> 401;
       default ->
@@ -201,6 +202,7 @@ public final class Problem extends RuntimeException {
           "That revision has been compacted. Read the current state and continue from there.";
       case FUTURE_REVISION -> "The store has not reached that revision yet.";
       case LEASE_NOT_FOUND -> "The lease does not exist. It may have expired or been revoked.";
+      case PASSWORD_TOO_LONG -> "Choose a password of at most 72 bytes in UTF-8.";
       case USER_NAME_IS_EMPTY ->
           "Authentication is required. Send a token, or a password with HTTP Basic, in the Authorization header.";
       case REQUEST_IS_TOO_LARGE -> "Store a smaller value, or raise --max-request-bytes.";

@@ -1,7 +1,6 @@
 package io.holdfast.server.rest.http;
 
 import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.rest.UnreadBody;
 import io.holdfast.server.rest.stream.RequestMemory;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;

@@ -76,7 +76,7 @@ public record Entry(
   }
 
   /** Returns the entry of a key, without its value. */
-  static Entry of(KeyValue pair) {
+  public static Entry of(KeyValue pair) {
     String lease = pair.getLease() == 0 ? null : Long.toHexString(pair.getLease());
     return new Entry(
         Key.of(pair.getKey()),
@@ -90,7 +90,7 @@ public record Entry(
         null);
   }
 
-  static Entry of(ByteString key, Long modRevision) {
+  public static Entry of(ByteString key, Long modRevision) {
     return new Entry(Key.of(key), modRevision, null, null, null, null, null, null, null);
   }
 
@@ -100,11 +100,11 @@ public record Entry(
    * @param companion the content type that is stored for the value; if empty, the type is detected
    *     from the value
    */
-  Entry withTypedValue(ByteString bytes, Optional<ByteString> companion) {
+  public Entry withTypedValue(ByteString bytes, Optional<ByteString> companion) {
     return withValue(bytes, ContentTypes.ofValue(bytes, companion));
   }
 
-  Entry withValue(ByteString bytes, String type) {
+  public Entry withValue(ByteString bytes, String type) {
     return new Entry(
         name, modRevision, createRevision, version, lease, Value.of(bytes), type, deleted, author);
   }
@@ -114,7 +114,7 @@ public record Entry(
         name, modRevision, createRevision, version, lease, other, contentType, deleted, author);
   }
 
-  Entry asDeleted() {
+  public Entry asDeleted() {
     return new Entry(name, modRevision, null, null, null, null, null, true, author);
   }
 

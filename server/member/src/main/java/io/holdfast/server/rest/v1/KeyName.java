@@ -10,7 +10,7 @@ import io.holdfast.server.rest.http.Problem;
  * A key that people can name: UTF-8 without the character NUL. What NUL follows in the store's
  * order is free for the key's companion, which keeps the content type; see {@link ContentTypes}.
  */
-record KeyName(String text) {
+public record KeyName(String text) {
   private static final ByteString SUFFIX = ByteString.copyFrom(CompanionKey.suffix());
 
   static KeyName of(String text) {
@@ -22,7 +22,7 @@ record KeyName(String text) {
   }
 
   /** What every key that begins with it must obey too. */
-  static void checkPrefix(String text) {
+  public static void checkPrefix(String text) {
     if (text.indexOf('\0') >= 0) {
       throw Problem.badRequest("invalid-key", "Keys in the REST API must not contain NUL.");
     }
@@ -41,16 +41,16 @@ record KeyName(String text) {
   }
 
   /** What a companion's name has behind its key's. */
-  static ByteString companionSuffix() {
+  public static ByteString companionSuffix() {
     return SUFFIX;
   }
 
-  static boolean isCompanion(ByteString key) {
+  public static boolean isCompanion(ByteString key) {
     return key.endsWith(SUFFIX);
   }
 
   /** Whether {@code companion} keeps the content type of {@code key}. */
-  static boolean isCompanionOf(ByteString companion, ByteString key) {
+  public static boolean isCompanionOf(ByteString companion, ByteString key) {
     return companion.size() == key.size() + SUFFIX.size()
         && companion.startsWith(key)
         && isCompanion(companion);

@@ -2,6 +2,7 @@ package io.holdfast.server.rest.v1;
 
 import static io.holdfast.server.rest.v1.RestApplication.SERIALIZABLE;
 
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.google.protobuf.ByteString;
 import io.holdfast.api.mvccpb.KeyValue;
 import io.holdfast.server.rest.http.ContentTypes;
@@ -29,11 +30,13 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 @Path("/keys")
 @RequestScoped
 public class ListResource {
+  private static final int PAGE_KEYS_MAX = 1000;
+
   /** The response. */
   public record Page(
       String prefix,
       long revision,
-      List<Entry> keys,
+      @JsonSerialize(contentUsing = EntrySerializer.class) List<Entry> keys,
       String after,
       @Schema(description = "The URL of the next page. Absent on the last page.") String next) {}
 
@@ -52,7 +55,7 @@ public class ListResource {
       @QueryParam("limit")
           @DefaultValue("100")
           @Min(1)
-          @Max(1000)
+          @Max(PAGE_KEYS_MAX)
           @Parameter(description = "Maximum number of keys per page.")
           int limit,
       @QueryParam("values")

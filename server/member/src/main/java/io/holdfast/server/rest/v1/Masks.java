@@ -67,7 +67,7 @@ public final class Masks {
    *
    * @param root the key prefix of the layers, such as {@code config/}; empty lets the store decide
    */
-  static List<Secrecy> classify(
+  public static List<Secrecy> classify(
       Exchange exchange, Optional<String> root, List<SecretService.Value> values) {
     return exchange
         .useCases()
@@ -80,7 +80,7 @@ public final class Masks {
    * Adds to each entry of the list which parts of its value are secret, if the client asked for
    * that.
    */
-  static CompletionStage<Void> addTo(List<Entry> entries, Exchange exchange) {
+  public static CompletionStage<Void> addTo(List<Entry> entries, Exchange exchange) {
     Masks masks = new Masks(exchange);
     entries.forEach(one -> masks.add(one.name(), one.content(), one.contentType()));
     return masks

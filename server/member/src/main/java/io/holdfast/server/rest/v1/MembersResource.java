@@ -32,10 +32,7 @@ public class MembersResource {
       List<Alarm> alarms) {}
 
   /** The status of one member. */
-  @Schema(
-      description =
-          "Lag and storage figures are absent for a member that is unreachable or runs an older"
-              + " release.")
+  @Schema(description = "Lag and storage figures are absent for a member that is unreachable.")
   public record Member(
       @Schema(description = "The ID, in hexadecimal.") String id,
       String name,

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Builds the operations of transactions, and reads their results. */
-final class Operations {
+public final class Operations {
   private Operations() {}
 
   static CompletionStage<TxnResponse> execute(Exchange exchange, TxnRequest.Builder txn) {
@@ -39,7 +39,7 @@ final class Operations {
                     : CompletableFuture.failedStage(failure));
   }
 
-  static boolean isDenied(Throwable failure) {
+  public static boolean isDenied(Throwable failure) {
     return Problem.isCausedBy(failure, EtcdError.PERMISSION_DENIED);
   }
 
@@ -85,7 +85,7 @@ final class Operations {
    * Returns the content type that is stored in a value's companion key. Returns empty if the two
    * were not written in the same revision, because the type is then outdated.
    */
-  static Optional<ByteString> companionOf(KeyValue value, Optional<KeyValue> companion) {
+  public static Optional<ByteString> companionOf(KeyValue value, Optional<KeyValue> companion) {
     return companion
         .filter(pair -> pair.getModRevision() == value.getModRevision())
         .map(KeyValue::getValue);

@@ -6,6 +6,7 @@ import io.holdfast.api.etcdserverpb.RangeRequest;
 import io.holdfast.api.mvccpb.KeyValue;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rest.http.Exchange;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -14,40 +15,42 @@ import java.util.function.Predicate;
  * Reads the keys of a prefix at one revision with a series of small range requests, so that only
  * one response is in memory.
  */
-final class PagedRange {
-  static final int STEP_KEYS = 512;
-  private static final ByteString NEXT = ByteString.copyFrom(new byte[1]);
+public final class PagedRange {
+  public static final int STEP_KEYS = 512;
 
   private final Exchange exchange;
   private final RangeRequest.Builder request;
 
+  /** The first key that the reader has neither accepted nor skipped. */
+  private byte[] position;
+
   /** Creates a reader that starts at the beginning of the prefix. Revision 0 is the current one. */
-  PagedRange(Exchange exchange, String prefix, long revision, boolean values) {
+  public PagedRange(Exchange exchange, String prefix, long revision, boolean values) {
     KeyName.checkPrefix(prefix);
     KeyRange range = KeyRange.prefix(prefix);
     this.exchange = exchange;
+    this.position = range.start();
     this.request =
         RangeRequest.newBuilder()
-            .setKey(ByteString.copyFrom(range.start()))
             .setRangeEnd(ByteString.copyFrom(range.rangeEnd()))
             .setRevision(revision)
             .setKeysOnly(!values);
   }
 
   /** Creates a reader that starts at the request's pagination cursor, if it has one. */
-  PagedRange(Exchange exchange, Paging paging, boolean values) {
+  public PagedRange(Exchange exchange, Paging paging, boolean values) {
     this(exchange, paging.prefix(), paging.revision(), values);
-    paging.cursor().ifPresent(request::setKey);
+    paging.cursor().ifPresent(key -> position = key.toByteArray());
   }
 
-  void setSerializable(boolean serializable) {
+  public void setSerializable(boolean serializable) {
     request.setSerializable(serializable);
   }
 
   /**
    * Returns the revision at which the keys are read. It is known after the first range response.
    */
-  long revision() {
+  public long revision() {
     return request.getRevision();
   }
 
@@ -55,18 +58,19 @@ final class PagedRange {
    * Returns the pagination cursor that continues with the first key not yet accepted by {@link
    * #read}.
    */
-  String cursor() {
-    return Paging.cursorOf(request.getKey());
+  public String cursor() {
+    return Paging.cursorOf(ByteString.copyFrom(position));
   }
 
   /** Continues after a key. */
   void skip(ByteString key) {
-    request.setKey(key.concat(NEXT));
+    position = new byte[key.size() + 1];
+    key.copyTo(position, 0);
   }
 
   /** Continues after all keys of a subfolder. */
   void skipAll(ByteString folder) {
-    request.setKey(ByteString.copyFrom(KeyRange.prefix(folder.toByteArray()).end()));
+    position = KeyRange.prefix(folder.toByteArray()).end();
   }
 
   /**
@@ -75,9 +79,10 @@ final class PagedRange {
    * @param stepKeys the most keys to fetch with one range request
    * @return true if the reader stopped early; false if it accepted all keys
    */
-  CompletionStage<Boolean> read(int stepKeys, Predicate<KeyValue> reader) {
+  public CompletionStage<Boolean> read(int stepKeys, Predicate<KeyValue> reader) {
+    request.setKey(ByteString.copyFrom(position)).setLimit(stepKeys);
     return exchange
-        .callForStep(KVGrpc.getRangeMethod(), request.setLimit(stepKeys).build())
+        .callForStep(KVGrpc.getRangeMethod(), request.build())
         .thenCompose(
             part -> {
               // The response shows that this member has applied the revision being read. Further
@@ -101,7 +106,6 @@ final class PagedRange {
   }
 
   private boolean isPassed(KeyValue pair) {
-    return ByteString.unsignedLexicographicalComparator().compare(pair.getKey(), request.getKey())
-        < 0;
+    return Arrays.compareUnsigned(pair.getKey().toByteArray(), position) < 0;
   }
 }

@@ -78,5 +78,5 @@ public class RestApplication extends Application {
           + " encoding.";
   static final String SERIALIZABLE =
       "Serializable read: served from this member's local state, which may be stale.";
-  static final String AT_REVISION = "Read at this revision.";
+  public static final String AT_REVISION = "Read at this revision.";
 }

@@ -10,14 +10,11 @@ public sealed interface MemberStanding {
   /** It did not answer in time. */
   record Silent() implements MemberStanding {}
 
-  /** It answered, but is of a release that tells no figures. */
-  record WithoutFigures() implements MemberStanding {}
-
   /**
    * Its figures.
    *
    * @param quotaBytes negative when there is none
-   * @param backup empty if the member writes none, or its release does not report them
+   * @param backup empty if the member writes none
    */
   record Figures(
       long appliedIndex,

@@ -1,7 +1,7 @@
 package io.holdfast.server.transport.message;
 
 import com.google.protobuf.CodedOutputStream;
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 
 /** Counts the bytes that fields will take. */
 final class FieldSizes implements MessageFields {

@@ -2,7 +2,7 @@ package io.holdfast.server.transport.message;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 

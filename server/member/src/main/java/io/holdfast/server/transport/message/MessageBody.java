@@ -1,6 +1,6 @@
 package io.holdfast.server.transport.message;
 
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import io.holdfast.server.raft.message.AppendEntries;
 import io.holdfast.server.raft.message.AppendEntriesResponse;
 import io.holdfast.server.raft.message.CommitNotice;

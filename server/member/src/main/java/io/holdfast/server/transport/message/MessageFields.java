@@ -1,6 +1,6 @@
 package io.holdfast.server.transport.message;
 
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 
 /** Where the fields of a message go: to be counted, or written. Zeros are left out. */
 interface MessageFields {

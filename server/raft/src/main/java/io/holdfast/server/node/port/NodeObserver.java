@@ -1,7 +1,7 @@
 package io.holdfast.server.node.port;
 
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.RaftStatus;
+import io.holdfast.server.raft.log.Entry;
 
 /** Learns on the loop thread what the node goes through; must be short. */
 public interface NodeObserver {

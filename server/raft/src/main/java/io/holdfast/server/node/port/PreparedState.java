@@ -1,6 +1,6 @@
 package io.holdfast.server.node.port;
 
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 
 /**
  * A received state, loaded and verified beside the live one, ready to take its place. The live

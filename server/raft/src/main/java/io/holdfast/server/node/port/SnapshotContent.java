@@ -1,6 +1,6 @@
 package io.holdfast.server.node.port;
 
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.io.IOException;
 
 /** A state pinned at one applied index, readable on any one thread until it is closed. */

@@ -1,6 +1,6 @@
 package io.holdfast.server.node.port;
 
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import java.io.IOException;
 import java.io.OutputStream;
 

@@ -1,6 +1,6 @@
 package io.holdfast.server.node.port;
 
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import io.holdfast.server.raft.membership.ConfState;
 import java.io.IOException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.holdfast.server.raft;
+package io.holdfast.server.raft.log;
 
 /**
  * One slot of the replicated log. Two entries with the same index and term are the same entry, in

@@ -1,4 +1,4 @@
-package io.holdfast.server.raft;
+package io.holdfast.server.raft.log;
 
 /** What a log entry carries. */
 public enum EntryType {

@@ -1,4 +1,4 @@
-package io.holdfast.server.raft;
+package io.holdfast.server.raft.log;
 
 import io.holdfast.server.raft.membership.ConfState;
 import java.util.Objects;

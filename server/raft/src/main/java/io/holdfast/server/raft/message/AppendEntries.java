@@ -1,6 +1,6 @@
 package io.holdfast.server.raft.message;
 
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import java.util.List;
 
 /**

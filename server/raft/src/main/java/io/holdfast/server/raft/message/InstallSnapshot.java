@@ -1,6 +1,6 @@
 package io.holdfast.server.raft.message;
 
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 
 /**
  * The receiver needs entries that the leader dropped. The state itself travels beside this message;

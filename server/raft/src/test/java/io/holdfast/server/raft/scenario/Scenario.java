@@ -1,15 +1,15 @@
 package io.holdfast.server.raft.scenario;
 
 import io.holdfast.server.raft.Bootstrap;
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.HardState;
 import io.holdfast.server.raft.Input;
 import io.holdfast.server.raft.RaftConfig;
 import io.holdfast.server.raft.RaftInvariantError;
 import io.holdfast.server.raft.Restored;
 import io.holdfast.server.raft.Role;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfChange;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.message.AppendEntries;

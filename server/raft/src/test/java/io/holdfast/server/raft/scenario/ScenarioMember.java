@@ -1,7 +1,5 @@
 package io.holdfast.server.raft.scenario;
 
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.HardState;
 import io.holdfast.server.raft.Input;
 import io.holdfast.server.raft.Outgoing;
@@ -12,7 +10,9 @@ import io.holdfast.server.raft.Ready;
 import io.holdfast.server.raft.Rejection;
 import io.holdfast.server.raft.Restored;
 import io.holdfast.server.raft.Role;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.membership.LoggedConfChange;
 import io.holdfast.server.raft.message.Message;

@@ -1,7 +1,7 @@
 package io.holdfast.server.raft.simulation;
 
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.membership.LoggedConfChange;
 import java.util.Arrays;

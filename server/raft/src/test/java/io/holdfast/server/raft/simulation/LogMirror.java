@@ -1,8 +1,8 @@
 package io.holdfast.server.raft.simulation;
 
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.membership.LoggedConfChange;
 import java.util.ArrayList;

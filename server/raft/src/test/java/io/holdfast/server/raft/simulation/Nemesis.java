@@ -1,7 +1,7 @@
 package io.holdfast.server.raft.simulation;
 
-import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.Ready;
+import io.holdfast.server.raft.log.EntryType;
 import java.util.SplittableRandom;
 
 /** What goes wrong besides single messages: partitions, crashes, pauses, clocks, transfers. */

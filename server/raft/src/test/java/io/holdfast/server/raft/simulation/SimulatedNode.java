@@ -1,7 +1,6 @@
 package io.holdfast.server.raft.simulation;
 
 import io.holdfast.server.raft.Bootstrap;
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.Input;
 import io.holdfast.server.raft.Outgoing;
 import io.holdfast.server.raft.RaftConfig;
@@ -11,7 +10,8 @@ import io.holdfast.server.raft.ReadState;
 import io.holdfast.server.raft.Ready;
 import io.holdfast.server.raft.Rejection;
 import io.holdfast.server.raft.Restored;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfChange;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.message.HeartbeatResponse;

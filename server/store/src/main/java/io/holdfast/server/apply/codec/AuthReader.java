@@ -7,12 +7,17 @@ import io.holdfast.server.apply.codec.log.LogPermission;
 import io.holdfast.server.apply.codec.log.LogRoleGrantPermission;
 import io.holdfast.server.apply.codec.log.LogRolePrivileges;
 import io.holdfast.server.apply.codec.log.LogRoleRevokePermission;
+import io.holdfast.server.apply.codec.log.LogRoleUpdate;
+import io.holdfast.server.apply.codec.log.LogSignOut;
 import io.holdfast.server.apply.codec.log.LogTenantSet;
 import io.holdfast.server.apply.codec.log.LogUserAdd;
 import io.holdfast.server.apply.codec.log.LogUserChangePassword;
+import io.holdfast.server.apply.codec.log.LogUserRolesUpdate;
 import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.IssuedToken;
 import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.auth.RoleContent;
 import io.holdfast.server.auth.RoleExtension;
 import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.auth.TenantQuotas;
@@ -34,6 +39,12 @@ final class AuthReader {
         message.getCheckedRevision());
   }
 
+  static Command signOut(LogSignOut message) {
+    return new Command.SignOut(
+        new IssuedToken(message.getTokenId(), message.getUser(), message.getEndMillis()),
+        message.getNowMillis());
+  }
+
   static Command userAdd(LogUserAdd message) {
     return new Command.UserAdd(
         message.getName(), hash(message.getHashedPassword()), message.getOptions().getNoPassword());
@@ -44,12 +55,30 @@ final class AuthReader {
   }
 
   static Command grantPermission(LogRoleGrantPermission message) {
-    LogPermission permission = message.getPerm();
-    return new Command.RoleGrantPermission(
-        message.getName(),
-        new Permission(
-            CommandReader.range(permission.getKey(), permission.getRangeEnd()),
-            AccessKind.ofCode(permission.getPermTypeValue())));
+    return new Command.RoleGrantPermission(message.getName(), permission(message.getPerm()));
+  }
+
+  private static Permission permission(LogPermission message) {
+    return new Permission(
+        CommandReader.range(message.getKey(), message.getRangeEnd()),
+        AccessKind.ofCode(message.getPermTypeValue()));
+  }
+
+  static Command roleUpdate(LogRoleUpdate message) {
+    return new Command.RoleUpdate(
+        message.getRole(), content(message.getBefore()), content(message.getAfter()));
+  }
+
+  private static RoleContent content(LogRoleUpdate.Content message) {
+    return RoleContent.of(
+        message.getPermissionsList().stream().map(AuthReader::permission).toList(),
+        message.getIncludesList(),
+        privileges(message.getPrivilegesList()));
+  }
+
+  static Command userRolesUpdate(LogUserRolesUpdate message) {
+    return new Command.UserRolesUpdate(
+        message.getUser(), message.getBeforeList(), message.getAfterList());
   }
 
   static Command revokePermission(LogRoleRevokePermission message) {

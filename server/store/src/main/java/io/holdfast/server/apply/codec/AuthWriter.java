@@ -14,6 +14,8 @@ import io.holdfast.server.apply.codec.log.LogRoleGrantPermission;
 import io.holdfast.server.apply.codec.log.LogRoleInclusion;
 import io.holdfast.server.apply.codec.log.LogRolePrivileges;
 import io.holdfast.server.apply.codec.log.LogRoleRevokePermission;
+import io.holdfast.server.apply.codec.log.LogRoleUpdate;
+import io.holdfast.server.apply.codec.log.LogSignOut;
 import io.holdfast.server.apply.codec.log.LogTenantDelete;
 import io.holdfast.server.apply.codec.log.LogTenantSet;
 import io.holdfast.server.apply.codec.log.LogUserAdd;
@@ -22,7 +24,10 @@ import io.holdfast.server.apply.codec.log.LogUserChangePassword;
 import io.holdfast.server.apply.codec.log.LogUserDelete;
 import io.holdfast.server.apply.codec.log.LogUserGrantRole;
 import io.holdfast.server.apply.codec.log.LogUserRevokeRole;
+import io.holdfast.server.apply.codec.log.LogUserRolesUpdate;
+import io.holdfast.server.auth.Permission;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.auth.RoleContent;
 import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.auth.TenantQuotas;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +46,8 @@ final class AuthWriter {
       return LogEntry.AUTH_DISABLE_FIELD_NUMBER;
     } else if (command instanceof Command.Authenticate) {
       return LogEntry.AUTHENTICATE_FIELD_NUMBER;
+    } else if (command instanceof Command.SignOut) {
+      return LogEntry.SIGN_OUT_FIELD_NUMBER;
     } else if (command instanceof Command.UserAdd) {
       return LogEntry.AUTH_USER_ADD_FIELD_NUMBER;
     } else if (command instanceof Command.UserDelete) {
@@ -65,6 +72,10 @@ final class AuthWriter {
       return LogEntry.ROLE_INCLUSION_FIELD_NUMBER;
     } else if (command instanceof Command.RolePrivileges) {
       return LogEntry.ROLE_PRIVILEGES_FIELD_NUMBER;
+    } else if (command instanceof Command.RoleUpdate) {
+      return LogEntry.ROLE_UPDATE_FIELD_NUMBER;
+    } else if (command instanceof Command.UserRolesUpdate) {
+      return LogEntry.USER_ROLES_UPDATE_FIELD_NUMBER;
     } else if (command instanceof Command.TenantSet) {
       return LogEntry.TENANT_SET_FIELD_NUMBER;
     } else if (command instanceof Command.TenantDelete) {
@@ -83,6 +94,13 @@ final class AuthWriter {
           .setName(signIn.user())
           .setSimpleToken(Base64.getEncoder().encodeToString(signIn.tokenDigest()))
           .setCheckedRevision(signIn.checkedRevision())
+          .build();
+    } else if (command instanceof Command.SignOut signOut) {
+      return LogSignOut.newBuilder()
+          .setTokenId(signOut.token().id())
+          .setUser(signOut.token().user())
+          .setEndMillis(signOut.token().endMillis())
+          .setNowMillis(signOut.nowMillis())
           .build();
     } else if (command instanceof Command.UserAdd add) {
       return LogUserAdd.newBuilder()
@@ -111,11 +129,7 @@ final class AuthWriter {
     } else if (command instanceof Command.RoleDelete delete) {
       return LogRoleDelete.newBuilder().setRole(delete.name()).build();
     } else if (command instanceof Command.RoleGrantPermission grant) {
-      LogPermission.Builder permission =
-          LogPermission.newBuilder()
-              .setPermTypeValue(grant.permission().kind().code())
-              .setKey(CommandWriter.bytes(grant.permission().range().start()))
-              .setRangeEnd(CommandWriter.rangeEnd(grant.permission().range()));
+      LogPermission permission = permission(grant.permission());
       return LogRoleGrantPermission.newBuilder().setName(grant.role()).setPerm(permission).build();
     } else if (command instanceof Command.RoleRevokePermission revoke) {
       return LogRoleRevokePermission.newBuilder()
@@ -147,12 +161,40 @@ final class AuthWriter {
           .addAllPrivileges(codes(change.privileges()))
           .setActive(change.active())
           .build();
+    } else if (command instanceof Command.RoleUpdate update) {
+      return LogRoleUpdate.newBuilder()
+          .setRole(update.role())
+          .setBefore(content(update.before()))
+          .setAfter(content(update.after()))
+          .build();
+    } else if (command instanceof Command.UserRolesUpdate update) {
+      return LogUserRolesUpdate.newBuilder()
+          .setUser(update.user())
+          .addAllBefore(update.before())
+          .addAllAfter(update.after())
+          .build();
     } else if (command instanceof Command.TenantSet set) {
       return tenant(set.tenant());
     } else if (command instanceof Command.TenantDelete delete) {
       return LogTenantDelete.newBuilder().setName(delete.name()).build();
     }
     throw new IllegalArgumentException("no message for " + command.getClass());
+  }
+
+  private static LogPermission permission(Permission permission) {
+    return LogPermission.newBuilder()
+        .setPermTypeValue(permission.kind().code())
+        .setKey(CommandWriter.bytes(permission.range().start()))
+        .setRangeEnd(CommandWriter.rangeEnd(permission.range()))
+        .build();
+  }
+
+  private static LogRoleUpdate.Content content(RoleContent content) {
+    return LogRoleUpdate.Content.newBuilder()
+        .addAllPermissions(content.permissions().stream().map(AuthWriter::permission).toList())
+        .addAllIncludes(content.includes())
+        .addAllPrivileges(codes(content.privileges()))
+        .build();
   }
 
   private static LogTenantSet tenant(Tenant tenant) {

@@ -65,6 +65,7 @@ record CommandReader(ValueSeal seal) {
       case AUTH_ENABLE -> new Command.AuthEnable();
       case AUTH_DISABLE -> new Command.AuthDisable();
       case AUTHENTICATE -> AuthReader.authenticate(entry.getAuthenticate());
+      case SIGN_OUT -> AuthReader.signOut(entry.getSignOut());
       case AUTH_USER_ADD -> AuthReader.userAdd(entry.getAuthUserAdd());
       case AUTH_USER_DELETE -> new Command.UserDelete(entry.getAuthUserDelete().getName());
       case AUTH_USER_CHANGE_PASSWORD ->
@@ -88,6 +89,8 @@ record CommandReader(ValueSeal seal) {
               entry.getRoleInclusion().getIncluded(),
               entry.getRoleInclusion().getActive());
       case ROLE_PRIVILEGES -> AuthReader.rolePrivileges(entry.getRolePrivileges());
+      case ROLE_UPDATE -> AuthReader.roleUpdate(entry.getRoleUpdate());
+      case USER_ROLES_UPDATE -> AuthReader.userRolesUpdate(entry.getUserRolesUpdate());
       case TENANT_SET -> AuthReader.tenantSet(entry.getTenantSet());
       case TENANT_DELETE -> new Command.TenantDelete(entry.getTenantDelete().getName());
       case ENCRYPTION_CHANGE -> encryptionChange(entry.getEncryptionChange());

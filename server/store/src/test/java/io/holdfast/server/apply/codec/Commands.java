@@ -8,6 +8,7 @@ import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.apply.MemberRecord;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.auth.IssuedToken;
 import io.holdfast.server.lease.LeaseCheckpoint;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
@@ -30,7 +31,7 @@ final class Commands {
   }
 
   Command command() {
-    return switch (random.nextInt(20)) {
+    return switch (random.nextInt(21)) {
       case 0 -> put();
       case 1 -> deleteRange();
       case 2 -> txn(3);
@@ -59,6 +60,9 @@ final class Commands {
           new Command.HistoryChange(
               Command.HistoryChange.Action.values()[random.nextInt(3)], Key.of(bytes(9)));
       case 19 -> new Command.OrderedRewrite(Key.of(bytes(9)));
+      case 20 ->
+          new Command.SignOut(
+              new IssuedToken(text(), text(), random.nextLong()), random.nextLong());
       case 12 -> new Command.Founding(list(3, this::founder));
       default -> new Command.MemberAttributes(random.nextLong(), text(), list(3, this::text));
     };

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.disk.SimulatedDisk;
 import io.holdfast.server.error.StartupException;
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.HardState;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
 import io.holdfast.server.wal.BatchListener;
 import io.holdfast.server.wal.Wal;
 import io.holdfast.server.wal.WalIdentity;

@@ -1,9 +1,9 @@
 package io.holdfast.server.wal.fault;
 
-import io.holdfast.server.raft.Entry;
-import io.holdfast.server.raft.EntryType;
 import io.holdfast.server.raft.HardState;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.Entry;
+import io.holdfast.server.raft.log.EntryType;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.wal.Recovered;
 import io.holdfast.server.wal.Wal;

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.formats.rollout.RestartConsent;
 import io.holdfast.formats.rollout.RestartRequest;
-import io.holdfast.server.rollout.machine.Restarts.Purpose;
+import io.holdfast.server.configuration.change.machine.Restarts.Purpose;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
-package io.holdfast.server.rollout.restore;
+package io.holdfast.server.configuration.change.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Value;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

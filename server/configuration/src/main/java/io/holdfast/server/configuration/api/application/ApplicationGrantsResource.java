@@ -1,4 +1,4 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.application;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.api.authpb.Permission;
@@ -9,6 +9,7 @@ import io.holdfast.api.etcdserverpb.AuthRoleGetResponse;
 import io.holdfast.api.etcdserverpb.AuthRoleGrantPermissionRequest;
 import io.holdfast.api.etcdserverpb.AuthRoleListRequest;
 import io.holdfast.driver.admin.Permission.Kind;
+import io.holdfast.server.configuration.api.Fields;
 import io.holdfast.server.input.ApplicationGrant;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rest.http.Exchange;
@@ -58,7 +59,7 @@ public class ApplicationGrantsResource {
           String application,
       @QueryParam("as")
           @Parameter(
-              description = "instance, coordinator, viewer, editor, approver or owner.",
+              description = "instance, coordinator, planner, viewer, editor, approver or owner.",
               required = true)
           String kind,
       @QueryParam("profile")
@@ -71,24 +72,17 @@ public class ApplicationGrantsResource {
     try {
       grant =
           new ApplicationGrant(
-              ApplicationGrant.Kind.of(required("as", kind)),
+              ApplicationGrant.Kind.of(Fields.nonEmpty("as", kind)),
               Objects.requireNonNullElse(prefix, "config/"),
-              required("application", application),
+              Fields.nonEmpty("application", application),
               profiles == null ? List.of() : List.of(profiles.split(",", -1)));
     } catch (IllegalArgumentException invalid) {
       throw Problem.badRequest("invalid-parameter", invalid.getMessage());
     }
-    return existingOrNew(required("role", role))
+    return existingOrNew(Fields.nonEmpty("role", role))
         .thenCompose(held -> grantMissing(role, grant, held))
         .thenApply(
             done -> new Granted(role, prefixes(grant, Kind.READ), prefixes(grant, Kind.WRITE)));
-  }
-
-  private static String required(String name, String value) {
-    if (value == null || value.isEmpty()) {
-      throw Problem.invalidParameter(name, "is required");
-    }
-    return value;
   }
 
   /**

@@ -1,12 +1,12 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.api.application;
 
 import static com.google.common.base.Strings.nullToEmpty;
 
 import io.holdfast.api.holdfastpb.ApplicationDeleteRequest;
 import io.holdfast.api.holdfastpb.ApplicationDescribeRequest;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
+import io.holdfast.server.configuration.api.Fields;
 import io.holdfast.server.rest.http.Exchange;
-import io.holdfast.server.rest.http.Problem;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DELETE;
@@ -45,7 +45,10 @@ public class ApplicationResource {
           ProposedLayers proposal) {}
 
   /** A list of shared layers that waits for approval. */
-  public record ProposedLayers(List<String> sharedLayers, String author) {}
+  public record ProposedLayers(
+      List<String> sharedLayers,
+      String author,
+      @Schema(description = "Its draft, as NAME@ID.") String rollout) {}
 
   /** The response to a deletion. */
   public record DeletedApplication(
@@ -66,7 +69,7 @@ public class ApplicationResource {
     ApplicationDescribeRequest request =
         ApplicationDescribeRequest.newBuilder()
             .setPrefix(Bodies.prefix(prefix))
-            .setName(required(name))
+            .setName(Fields.required("name", name))
             .setFramework(nullToEmpty(framework))
             .build();
     return exchange
@@ -83,7 +86,8 @@ public class ApplicationResource {
                     found.hasProposal()
                         ? new ProposedLayers(
                             List.copyOf(found.getProposal().getSharedLayersList()),
-                            found.getProposal().getAuthor())
+                            found.getProposal().getAuthor(),
+                            found.getProposal().getRollout())
                         : null));
   }
 
@@ -102,7 +106,7 @@ public class ApplicationResource {
     ApplicationDeleteRequest request =
         ApplicationDeleteRequest.newBuilder()
             .setPrefix(Bodies.prefix(prefix))
-            .setName(required(name))
+            .setName(Fields.required("name", name))
             .setPreview(preview)
             .build();
     return exchange
@@ -111,12 +115,5 @@ public class ApplicationResource {
             done ->
                 new DeletedApplication(
                     List.copyOf(done.getPartsList()), Bodies.Finding.of(done.getFindingsList())));
-  }
-
-  static String required(String name) {
-    if (name == null) {
-      throw Problem.invalidParameter("name", "is required");
-    }
-    return name;
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.api.application;
 
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
@@ -21,20 +21,34 @@ import io.holdfast.api.holdfastpb.PromotionRequest;
 import io.holdfast.api.holdfastpb.PromotionResponse;
 import io.holdfast.api.holdfastpb.PropertiesRequest;
 import io.holdfast.api.holdfastpb.PropertiesResponse;
-import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.api.Calls;
+import io.holdfast.server.configuration.api.schema.SchemasGrpcService;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.change.usecase.Status;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
+import io.holdfast.server.configuration.manage.CoordinationState;
+import io.holdfast.server.configuration.manage.Creation;
+import io.holdfast.server.configuration.manage.CreationRequest;
+import io.holdfast.server.configuration.manage.Deletion;
+import io.holdfast.server.configuration.manage.Descriptions;
+import io.holdfast.server.configuration.manage.Findings;
+import io.holdfast.server.configuration.manage.LayerAccess;
+import io.holdfast.server.configuration.manage.LayerSharing;
+import io.holdfast.server.configuration.manage.LayerUse;
+import io.holdfast.server.configuration.manage.ManageContext;
+import io.holdfast.server.configuration.manage.Promotion;
+import io.holdfast.server.configuration.manage.PromotionScope;
+import io.holdfast.server.configuration.manage.Settings;
+import io.holdfast.server.configuration.manage.Steps;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.grpc.Answers;
-import io.holdfast.server.grpc.Credential;
-import io.holdfast.server.grpc.WriteHeaders;
 import io.holdfast.server.grpc.memory.CallMemory;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.reserved.RecordKeys;
 import io.holdfast.server.service.ClusterMember;
@@ -53,15 +67,17 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Implements the gRPC service {@code holdfastpb.Applications}. */
-final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBase {
+public final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBase {
   private static final int TARGET_CHARS_MAX = 500;
   private static final int CREATION_ATTEMPTS_MAX = 10;
 
-  private final FeatureContext context;
+  private final ManageContext context;
+  private final SchemasGrpcService schemas;
   private final Steps steps;
 
-  ApplicationsGrpcService(FeatureContext context) {
+  public ApplicationsGrpcService(ManageContext context, SchemasGrpcService schemas) {
     this.context = context;
+    this.schemas = schemas;
     this.steps = new Steps(context.useCases().auth());
   }
 
@@ -70,17 +86,8 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
    */
   private record Call(Requester who, Optional<ResponseMemory> memory) {
     static Call current() {
-      Caller caller = Credential.current().caller();
-      Annotation message = Annotation.of(WriteHeaders.message());
       return new Call(
-          new Requester(
-              caller,
-              WriteHeaders.exemptions(),
-              Context.current()::isCancelled,
-              caller,
-              WriteHeaders.notes(),
-              message),
-          CallMemory.ofResponse());
+          Calls.requester().until(Context.current()::isCancelled), CallMemory.ofResponse());
     }
 
     Caller caller() {
@@ -153,7 +160,7 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
         .thenApply(done -> creation.response())
         .exceptionallyCompose(
             failure ->
-                attemptsLeft > 1 && Steps.is(failure, EtcdError.APPLICATION_CONFLICT)
+                attemptsLeft > 1 && StoreErrors.is(failure, EtcdError.APPLICATION_CONFLICT)
                     ? steps
                         .run(who, current -> planCreation(current, Optional.empty(), request))
                         .thenCompose(
@@ -364,28 +371,7 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
    * thread, because that service reads the caller from the gRPC context.
    */
   private CompletionStage<PropertiesResponse> properties(PropertiesRequest request) {
-    CompletableFuture<PropertiesResponse> result = new CompletableFuture<>();
-    context
-        .useCases()
-        .extensions()
-        .get(SchemasGrpc.AsyncService.class)
-        .properties(
-            request,
-            new StreamObserver<>() {
-              @Override
-              public void onNext(PropertiesResponse response) {
-                result.complete(response);
-              }
-
-              @Override
-              public void onError(Throwable failure) {
-                result.completeExceptionally(failure);
-              }
-
-              @Override
-              public void onCompleted() {}
-            });
-    return result;
+    return schemas.propertiesOf(request).thenApply(done -> done.body().build());
   }
 
   private CompletionStage<Response<PromotionResponse.Builder>> propose(
@@ -406,26 +392,21 @@ final class ApplicationsGrpcService extends ApplicationsGrpc.ApplicationsImplBas
               + Findings.quoted(response.getOrderConflict())
               + ". Set each property in only one of them");
     }
-    DraftService.Proposal proposal =
-        new DraftService.Proposal(
-            request.getDraft(),
-            scope.targetLayer().orElseThrow().owner(),
-            request.getMessage().isEmpty()
-                ? Findings.quoted("Promote " + scope.source() + " to " + scope.target())
-                : request.getMessage(),
-            planned.body().writes(),
-            List.copyOf(response.getSecretKeysList()));
-    DraftService drafts = context.useCases().extensions().get(DraftService.class);
+    Promotion promotion = planned.body();
+    RolloutUseCases rollouts = context.drafts().rollouts();
     Steps.requireClient(call.who);
     return steps
-        .run(call.who.fenced(planned.body().fence()), current -> drafts.create(current, proposal))
+        .run(
+            call.who.fenced(promotion.fence()),
+            current -> rollouts.create(current, promotion.draft(), promotion.changes()))
         .thenApply(
-            created ->
-                planned.map(
-                    any ->
-                        response
-                            .setDraft(created.body().reference())
-                            .setDraftId(created.body().id())
-                            .setNeedsApproval(created.body().needsApproval())));
+            created -> {
+              Status draft = created.body();
+              response
+                  .setDraft(draft.rollout().title() + "@" + draft.rollout().environment())
+                  .setDraftId(draft.draftId())
+                  .setNeedsApproval(draft.review().needsApproval());
+              return planned.map(any -> response);
+            });
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.api.application;
 
 import static com.google.common.base.Strings.nullToEmpty;
 
@@ -7,6 +7,7 @@ import io.holdfast.api.holdfastpb.ApplicationInfo;
 import io.holdfast.api.holdfastpb.ApplicationListRequest;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
 import io.holdfast.api.holdfastpb.InstanceCredentials;
+import io.holdfast.server.configuration.api.JsonRequest;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import jakarta.enterprise.context.RequestScoped;
@@ -16,14 +17,11 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.QueryParam;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /** Lists and creates applications. */
 @Path("/applications")
@@ -91,8 +89,10 @@ public class ApplicationsResource {
       @Schema(description = "Give roles to an application that has values and no roles yet.")
           boolean adopt,
       @Schema(description = Bodies.FRAMEWORK) String framework,
-      @Schema(description = "The path of the CA's certificate, for the settings.") String caFile,
-      @Schema(description = Bodies.PREVIEW) boolean preview) {}
+      @Schema(description = "The file of the CA's certificate, whose name the settings have.")
+          String caFile,
+      @Schema(description = Bodies.PREVIEW) boolean preview)
+      implements JsonRequest {}
 
   /** How the instances of one profile sign in. */
   @Schema(additionalProperties = Schema.False.class)
@@ -112,7 +112,7 @@ public class ApplicationsResource {
           .setPassword(nullToEmpty(password))
           .setNewPassword(newPassword)
           .setPasswordFile(nullToEmpty(passwordFile))
-          .addAllServiceAccounts(Bodies.all(serviceAccounts))
+          .addAllServiceAccounts(JsonRequest.all(serviceAccounts))
           .build();
     }
 
@@ -164,20 +164,18 @@ public class ApplicationsResource {
       description =
           "Requires root, unless it skips roles and encryption, and asks for no approval. A refusal"
               + " changes nothing. Repeat it to complete an interrupted creation.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = NewApplication.class)))
-  public CompletionStage<CreatedApplication> create(byte[] body) throws IOException {
-    NewApplication given = Bodies.read(body, NewApplication.class);
+  public CompletionStage<CreatedApplication> create(NewApplication given) {
     ApplicationCreateRequest request =
         ApplicationCreateRequest.newBuilder()
             .setPrefix(Bodies.prefix(given.prefix))
             .setName(nullToEmpty(given.name))
-            .addAllProfiles(Bodies.all(given.profiles))
-            .addAllApprovalProfiles(Bodies.all(given.approvalProfiles))
+            .addAllProfiles(JsonRequest.all(given.profiles))
+            .addAllApprovalProfiles(JsonRequest.all(given.approvalProfiles))
             .addAllCredentials(
-                Bodies.all(given.credentials).stream().map(ProfileCredentials::message).toList())
-            .addAllSharedLayers(Bodies.all(given.sharedLayers))
+                JsonRequest.all(given.credentials).stream()
+                    .map(ProfileCredentials::message)
+                    .toList())
+            .addAllSharedLayers(JsonRequest.all(given.sharedLayers))
             .setSkipEncryption(given.skipEncryption)
             .setSkipRoles(given.skipRoles)
             .setAdopt(given.adopt)

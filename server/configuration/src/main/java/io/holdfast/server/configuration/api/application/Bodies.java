@@ -1,14 +1,10 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.api.application;
 
 import com.google.common.base.Strings;
 import io.holdfast.api.holdfastpb.ApplicationFinding;
 import io.holdfast.api.holdfastpb.ApplicationSettings;
 import io.holdfast.api.holdfastpb.InstanceUser;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.rest.http.JsonBodies;
-import io.holdfast.server.rest.http.Problem;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -19,7 +15,6 @@ public final class Bodies {
   static final String PREFIX = "What the layers start with; config/ if omitted.";
   static final String PREVIEW = "Change nothing, and return the refusals among the findings.";
   static final String FRAMEWORK = "Whose settings to return: microprofile, the default, or spring.";
-  private static final String INVALID = "invalid-body";
 
   private Bodies() {}
 
@@ -92,22 +87,6 @@ public final class Bodies {
                       List.copyOf(one.getRolesList())))
           .toList();
     }
-  }
-
-  static <T> T read(byte[] body, Class<T> type) throws IOException {
-    return JsonBodies.read(
-        new ByteArrayInputStream(body == null ? new byte[0] : body),
-        type,
-        INVALID,
-        "a JSON object");
-  }
-
-  /** Returns the list, or an empty one for null. Rejects null elements. */
-  static <T> List<T> all(List<T> given) {
-    if (given != null && given.stream().anyMatch(Objects::isNull)) {
-      throw Problem.badRequest(INVALID, "An array must not contain null.");
-    }
-    return given == null ? List.of() : given;
   }
 
   static String prefix(String given) {

@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.api.application;
 
 import static com.google.common.base.Strings.emptyToNull;
 
@@ -9,6 +9,7 @@ import io.holdfast.api.holdfastpb.JobClaim;
 import io.holdfast.api.holdfastpb.ProfileCoordination;
 import io.holdfast.api.holdfastpb.QueueContender;
 import io.holdfast.api.holdfastpb.ServiceRegistration;
+import io.holdfast.server.configuration.api.Fields;
 import io.holdfast.server.rest.http.Exchange;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -139,7 +140,7 @@ public class CoordinationResource {
     ApplicationCoordinationRequest request =
         ApplicationCoordinationRequest.newBuilder()
             .setPrefix(Bodies.prefix(prefix))
-            .setName(ApplicationResource.required(name))
+            .setName(Fields.required("name", name))
             .build();
     return exchange
         .call(ApplicationsGrpc.getCoordinationMethod(), request)

@@ -1,4 +1,4 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.api.application;
 
 import static com.google.common.base.Strings.emptyToNull;
 import static com.google.common.base.Strings.nullToEmpty;
@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
 import io.holdfast.api.holdfastpb.PromotedKey;
 import io.holdfast.api.holdfastpb.PromotionRequest;
+import io.holdfast.server.configuration.api.JsonRequest;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import jakarta.enterprise.context.RequestScoped;
@@ -14,13 +15,10 @@ import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /**
  * The REST endpoint that creates a draft to copy one layer's values to another, such as from
@@ -44,7 +42,8 @@ public class PromotionsResource {
       @Schema(description = "The name of the draft.") String draft,
       String message,
       @Schema(description = "Fail unless the changes are those of this preview.") String previewId,
-      @Schema(description = "Create no draft.") boolean preview) {}
+      @Schema(description = "Create no draft.") boolean preview)
+      implements JsonRequest {}
 
   /** The response to a promotion. */
   public record PromotionResult(
@@ -70,7 +69,9 @@ public class PromotionsResource {
       String key,
       @Schema(description = "The key whose value it gets. Absent if it is deleted.") String source,
       long sourceRevision,
-      @Schema(description = "With properties: the value, which may be one entry of the source.")
+      @Schema(
+              description =
+                  "With properties, or if the source has a temporary change: the value, which may be one entry of the source.")
           String value,
       String contentType,
       @Schema(description = "Whether it changes only so that the right key sets a property.")
@@ -93,18 +94,14 @@ public class PromotionsResource {
   @Operation(
       operationId = "promoteLayer",
       summary = "Create a draft that gives one layer the values of another, without the secrets")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = NewPromotion.class)))
-  public CompletionStage<PromotionResult> promote(byte[] body) throws IOException {
-    NewPromotion given = Bodies.read(body, NewPromotion.class);
+  public CompletionStage<PromotionResult> promote(NewPromotion given) {
     PromotionRequest.Builder request =
         PromotionRequest.newBuilder()
             .setSource(nullToEmpty(given.source))
             .setTarget(nullToEmpty(given.target))
             .setReplace(given.replace)
-            .addAllProperties(Bodies.all(given.properties))
-            .addAllExcludedKeys(Bodies.all(given.excludedKeys))
+            .addAllProperties(JsonRequest.all(given.properties))
+            .addAllExcludedKeys(JsonRequest.all(given.excludedKeys))
             .setDraft(nullToEmpty(given.draft))
             .setMessage(nullToEmpty(given.message))
             .setPreviewId(nullToEmpty(given.previewId))

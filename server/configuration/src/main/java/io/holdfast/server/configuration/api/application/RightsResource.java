@@ -1,12 +1,14 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.application;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Permission;
-import io.holdfast.server.member.usecase.OnCall;
+import io.holdfast.server.configuration.api.Fields;
+import io.holdfast.server.configuration.model.OnCall;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.identity.Identities;
+import io.holdfast.server.rest.v1.Entry;
 import io.holdfast.server.service.overview.CallerRights;
 import io.quarkus.security.identity.SecurityIdentity;
 import jakarta.enterprise.context.RequestScoped;
@@ -14,7 +16,6 @@ import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -56,9 +57,7 @@ public class RightsResource {
         ranges(rights, AccessKind.READ),
         ranges(rights, AccessKind.WRITE),
         identity.isAnonymous() ? null : identity.getPrincipal().getName(),
-        rights.privileges().stream()
-            .map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-'))
-            .toList(),
+        rights.privileges().stream().map(Fields::word).toList(),
         OnCall.applicationsOf(rights.permissions()).stream().map(ApplicationKeys::target).toList());
   }
 

@@ -1,26 +1,24 @@
-package io.holdfast.server.application;
+package io.holdfast.server.configuration.api.application;
 
 import static com.google.common.base.Strings.nullToEmpty;
 
+import com.google.common.base.Strings;
 import io.holdfast.api.holdfastpb.ApplicationShareRequest;
 import io.holdfast.api.holdfastpb.ApplicationUseRequest;
 import io.holdfast.api.holdfastpb.ApplicationsGrpc;
+import io.holdfast.server.configuration.api.JsonRequest;
+import io.holdfast.server.configuration.api.Plan;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
-import io.holdfast.server.rest.http.Problem;
-import io.holdfast.server.rest.v1.Plan;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /**
  * The REST endpoints that set which shared layers an application uses, and that grant its roles
@@ -42,7 +40,8 @@ public class SharedLayersResource {
           List<String> sharedLayers,
       @Schema(description = "Approve the list, which another user must have asked for.")
           boolean approve,
-      @Schema(description = Bodies.PREVIEW) boolean preview) {}
+      @Schema(description = Bodies.PREVIEW) boolean preview)
+      implements JsonRequest {}
 
   /** The response to a request that sets an application's list of shared layers. */
   public record UsedLayers(
@@ -50,9 +49,11 @@ public class SharedLayersResource {
           List<String> parts,
       List<Bodies.Finding> findings,
       @Schema(description = "Absent if the list stays the same. Secrets are masked.") Plan plan,
-      @Schema(description = "The line for application.properties.") String setting,
+      @Schema(description = "The setting for instances that cannot read the list from the store.")
+          String setting,
       @Schema(description = "Whether the list waits for approval, or would.") boolean needsApproval,
-      @Schema(description = "Sentences on what remains to be done.") List<String> notes) {}
+      @Schema(description = "Sentences on what remains to be done.") List<String> notes,
+      @Schema(description = "The list's draft or rollout, as NAME@ID.") String rollout) {}
 
   /**
    * The request to grant an application's roles read permission on a shared layer, or to revoke it.
@@ -65,7 +66,8 @@ public class SharedLayersResource {
       @Schema(description = "The application.") String name,
       @Schema(description = Bodies.PREFIX) String prefix,
       @Schema(description = "Take the permissions back.") boolean revoke,
-      @Schema(description = Bodies.PREVIEW) boolean preview) {}
+      @Schema(description = Bodies.PREVIEW) boolean preview)
+      implements JsonRequest {}
 
   /**
    * The response to a request that grants or revokes an application's read permission on a shared
@@ -85,21 +87,16 @@ public class SharedLayersResource {
       operationId = "useSharedLayers",
       summary = "Set the list of an application's named shared layers",
       description =
-          "Requires read and write permission on all of the application's layers. Under an approval rule, the list waits for a second user.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = NewLayerList.class)))
-  public CompletionStage<UsedLayers> use(byte[] body) throws IOException {
-    NewLayerList given = Bodies.read(body, NewLayerList.class);
+          "Requires read and write permission on all of the application's layers. The list is a draft, which is published at once unless it needs approval.")
+  public CompletionStage<UsedLayers> use(NewLayerList given) {
     if (given.sharedLayers == null) {
-      throw Problem.badRequest(
-          "invalid-body", "sharedLayers is required; an empty array removes all.");
+      throw JsonRequest.invalid("sharedLayers is required; an empty array removes all.");
     }
     ApplicationUseRequest request =
         ApplicationUseRequest.newBuilder()
             .setPrefix(Bodies.prefix(given.prefix))
             .setName(nullToEmpty(given.name))
-            .addAllSharedLayers(Bodies.all(given.sharedLayers))
+            .addAllSharedLayers(JsonRequest.all(given.sharedLayers))
             .setApprove(given.approve)
             .setPreview(given.preview)
             .build();
@@ -113,7 +110,8 @@ public class SharedLayersResource {
                     done.hasPlan() ? Plan.of(done.getPlan()) : null,
                     done.getSetting(),
                     done.getNeedsApproval(),
-                    List.copyOf(done.getNotesList())));
+                    List.copyOf(done.getNotesList()),
+                    Strings.emptyToNull(done.getRollout())));
   }
 
   @POST
@@ -123,11 +121,7 @@ public class SharedLayersResource {
       operationId = "shareLayer",
       summary = "Let the roles of an application read a named shared layer",
       description = "Requires root or the layer's owner.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = NewLayerShare.class)))
-  public CompletionStage<SharedLayer> share(byte[] body) throws IOException {
-    NewLayerShare given = Bodies.read(body, NewLayerShare.class);
+  public CompletionStage<SharedLayer> share(NewLayerShare given) {
     ApplicationShareRequest request =
         ApplicationShareRequest.newBuilder()
             .setPrefix(Bodies.prefix(given.prefix))

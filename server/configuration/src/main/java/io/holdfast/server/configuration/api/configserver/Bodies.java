@@ -1,4 +1,4 @@
-package io.holdfast.server.configserver;
+package io.holdfast.server.configuration.api.configserver;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -10,23 +10,19 @@ import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.configserver.ResolvedLayers.Property;
+import io.holdfast.server.configuration.api.configserver.ResolvedLayers.Property;
 import io.holdfast.server.rest.http.Problem;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Writes the response bodies of the Config Server protocol. */
 final class Bodies {
-  /**
-   * Matches decimals that can be sent as numbers. It excludes 1.0 and 1.10, which a client would
-   * print differently.
-   */
-  private static final Pattern DECIMAL = Pattern.compile("-?(?:0|[1-9]\\d{0,6})\\.\\d{0,7}[1-9]");
+  /** The text before the revision in an {@link #environment}. No JSON string can contain it. */
+  static final String BEFORE_REVISION = ",\"version\":\"";
 
   private static final long PROPERTY_BYTES = 200;
 
@@ -102,28 +98,16 @@ final class Bodies {
       StoredProperty stored = property.stored();
       String text = forSpring ? stored.value() : stored.text();
       reserve(property.name(), text);
-      Object value = stored.isLiteral() ? text : typed(text);
+      Object value = typed(property, text);
       if (forSpring) {
         String origin = property.key() + "@" + stored.modRevision();
         reserve(origin);
-        put(source.putObject(property.name()).put("origin", origin), "value", value);
+        source.putObject(property.name()).put("origin", origin).putPOJO("value", value);
       } else {
-        put(source, property.name(), value);
+        source.putPOJO(property.name(), value);
       }
     }
     return source;
-  }
-
-  private static void put(ObjectNode object, String name, Object value) {
-    if (value instanceof Boolean flag) {
-      object.put(name, flag);
-    } else if (value instanceof Long integer) {
-      object.put(name, integer);
-    } else if (value instanceof Double decimal) {
-      object.put(name, decimal);
-    } else {
-      object.put(name, value.toString());
-    }
   }
 
   /**
@@ -142,7 +126,7 @@ final class Bodies {
               ? stored.text()
               : expansion.apply(stored.value()).orElseThrow(() -> circular(property));
       reserve(property.name(), text);
-      values.put(property.name(), stored.isLiteral() ? text : typed(text));
+      values.put(property.name(), typed(property, text));
     }
     if (syntax != Syntax.PROPERTIES) {
       return SpringYaml.writeInOrder(values, syntax);
@@ -179,10 +163,8 @@ final class Bodies {
    * Converts a value to a boolean or number where possible. The store has only text, but in
    * JavaScript and Python the string "false" is true.
    */
-  private static Object typed(String text) {
-    return DECIMAL.matcher(text).matches() && Double.valueOf(text).toString().equals(text)
-        ? Double.valueOf(text)
-        : Writers.typed(text);
+  private static Object typed(Property property, String text) {
+    return property.text() ? text : Writers.typedWithDecimals(text);
   }
 
   private static void reserve(String... texts) {

@@ -1,19 +1,22 @@
-package io.holdfast.server.configserver;
+package io.holdfast.server.configuration.api.configserver;
 
+import com.google.protobuf.ByteString;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.configserver.ResolvedLayers.Property;
+import io.holdfast.server.configuration.api.EncodedBody;
+import io.holdfast.server.configuration.api.PrefixReader;
+import io.holdfast.server.configuration.api.ResourceServices;
+import io.holdfast.server.configuration.api.ResponseCache;
+import io.holdfast.server.configuration.api.configserver.ResolvedLayers.Property;
+import io.holdfast.server.configuration.check.application.PartialExpansion;
 import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
-import io.holdfast.server.rest.http.Payload;
 import io.holdfast.server.rest.http.Problem;
-import io.holdfast.server.rest.v1.PrefixReader;
-import io.holdfast.server.service.ExpansionService;
-import io.holdfast.server.service.Extensions;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DefaultValue;
@@ -49,11 +52,16 @@ public class ConfigServerResource {
    * profiles, it has no response body, and {@code selection} includes those profiles for the next
    * pass.
    */
-  private record Round(Selection selection, Optional<String> body) {}
+  private record Round(Selection selection, Optional<EncodedBody> body) {}
 
   @Inject Exchange exchange;
+  @Inject ResourceServices services;
 
   private final Set<String> layersRead = new HashSet<>();
+
+  /** Those of {@code layersRead} that were empty, and so needed no permission. */
+  private final Set<String> layersSkipped = new HashSet<>();
+
   private Selection asked;
   private boolean forSpring;
   private boolean resolvePlaceholders;
@@ -72,6 +80,7 @@ public class ConfigServerResource {
         @Content(mediaType = WITH_ORIGINS),
         @Content(mediaType = "text/plain")
       })
+  @APIResponse(responseCode = "304", description = "The ETag matches If-None-Match.")
   public CompletionStage<Response> get(
       @PathParam("path")
           @Parameter(
@@ -95,17 +104,36 @@ public class ConfigServerResource {
     this.resolvePlaceholders = resolvePlaceholders;
     asked = Selection.of(path);
     forSpring = exchange.asksFor(WITH_ORIGINS);
-    String type =
-        asked
-            .file()
-            .map(syntax -> syntax == Syntax.JSON ? ContentTypes.JSON : ContentTypes.TEXT)
-            .orElse(forSpring ? WITH_ORIGINS : ContentTypes.JSON);
+    List<?> key =
+        List.of("config-server", path, forSpring, resolvePlaceholders, allowedExpressions);
+    return services.responses().serve(exchange, key, this::build);
+  }
+
+  private CompletionStage<ResponseCache.Built> build() {
     reader = new PrefixReader(exchange, ConfigServerResource::tooLarge, List.of(), 0);
-    return respond(asked).thenApply(body -> Response.ok(Payload.text(type, body)).build());
+    LayerLists lists = new LayerLists(exchange.useCases().keyValues());
+    return read(asked)
+        .thenCompose(any -> exchange.here(lists.of(asked.names(), reader.revision())))
+        .thenCompose(
+            uses -> {
+              asked = asked.withUses(uses);
+              return respond(asked);
+            })
+        .thenApply(body -> new ResponseCache.Built(body, reader.revision(), Optional.of(inputs())));
+  }
+
+  private ResponseCache.Inputs inputs() {
+    List<KeyRange> required = new ArrayList<>();
+    List<KeyRange> unchecked = new ArrayList<>();
+    for (String layer : layersRead) {
+      (layersSkipped.contains(layer) ? unchecked : required).add(KeyRange.prefix(layer));
+    }
+    asked.names().forEach(name -> unchecked.add(LayerLists.keyOf(name)));
+    return services.responses().keysAt(reader.revision(), required, unchecked);
   }
 
   /** Builds the response. If the layers activate further profiles, it reads and resolves again. */
-  private CompletionStage<String> respond(Selection selection) {
+  private CompletionStage<EncodedBody> respond(Selection selection) {
     return read(selection)
         .thenCompose(stored -> exchange.work(reader.bytes(), () -> resolve(selection, stored)))
         .thenCompose(
@@ -127,11 +155,15 @@ public class ConfigServerResource {
     others.removeAll(layersRead);
     others.removeAll(ofDefault);
     layersRead.addAll(selection.layers());
-    EmptyLayers empty = extensions().get(EmptyLayers.class);
+    EmptyLayers empty = new EmptyLayers(exchange.useCases().keyValues());
     return reader
         .readAlso(others)
         .thenCompose(any -> exchange.here(empty.removeFrom(ofDefault, reader.revision())))
-        .thenCompose(reader::readAlso)
+        .thenCompose(
+            filled -> {
+              ofDefault.stream().filter(one -> !filled.contains(one)).forEach(layersSkipped::add);
+              return reader.readAlso(filled);
+            })
         .exceptionallyCompose(
             failure ->
                 CompletableFuture.failedStage(
@@ -142,8 +174,7 @@ public class ConfigServerResource {
 
   private Round resolve(Selection selection, SortedMap<Octets, StoredValue> stored) {
     ResolvedLayers resolved = new ResolvedLayers(selection, stored);
-    Function<String, Optional<String>> expansion =
-        extensions().get(ExpansionService.class).within(resolved.config());
+    Function<String, Optional<String>> expansion = PartialExpansion.within(resolved.config());
     Selection complete =
         selection.equals(asked) ? AddedProfiles.addTo(asked, resolved, expansion) : selection;
     if (!complete.equals(selection)) {
@@ -153,17 +184,29 @@ public class ConfigServerResource {
     if (forSpring && asked.file().isEmpty()) {
       new ExpressionGuard(resolved.config()).check(properties, allowedExpressions);
     }
-    String body =
-        asked.file().isPresent()
-            ? Bodies.file(
-                asked.file().get(), properties, resolvePlaceholders ? expansion : Optional::of)
-            : Bodies.environment(
-                asked, selection.layers(), reader.revision(), properties, forSpring);
+    EncodedBody body =
+        asked
+            .file()
+            .map(syntax -> file(syntax, properties, resolvePlaceholders ? expansion : Optional::of))
+            .orElseGet(() -> environment(selection, properties));
     return new Round(selection, Optional.of(body));
   }
 
-  private Extensions extensions() {
-    return exchange.useCases().extensions();
+  private static EncodedBody file(
+      Syntax syntax, List<Property> properties, Function<String, Optional<String>> expansion) {
+    return EncodedBody.ofFile(
+        syntax == Syntax.JSON ? ContentTypes.JSON : ContentTypes.TEXT,
+        Bodies.file(syntax, properties, expansion),
+        List.of());
+  }
+
+  private EncodedBody environment(Selection selection, List<Property> properties) {
+    String json =
+        Bodies.environment(asked, selection.layers(), reader.revision(), properties, forSpring);
+    return EncodedBody.ofJson(
+        forSpring ? WITH_ORIGINS : ContentTypes.JSON,
+        ByteString.copyFromUtf8(json),
+        Bodies.BEFORE_REVISION);
   }
 
   private Problem denied(String prefix) {

@@ -1,4 +1,4 @@
-package io.holdfast.server.configserver;
+package io.holdfast.server.configuration.api.configserver;
 
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.mvcc.KeyRange;

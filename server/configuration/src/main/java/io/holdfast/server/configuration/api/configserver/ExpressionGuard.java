@@ -1,12 +1,12 @@
-package io.holdfast.server.configserver;
+package io.holdfast.server.configuration.api.configserver;
 
+import io.holdfast.formats.keys.SpelText;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.Placeholder;
-import io.holdfast.formats.schema.SpelText;
 import io.holdfast.formats.text.ShortList;
-import io.holdfast.server.configserver.ResolvedLayers.Property;
+import io.holdfast.server.configuration.api.configserver.ResolvedLayers.Property;
 import io.holdfast.server.rest.http.Problem;
 import java.util.HashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.holdfast.server.configserver;
+package io.holdfast.server.configuration.api.configserver;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.ProfileNames;
@@ -12,28 +12,19 @@ import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.parse.Entry;
+import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.rest.http.Problem;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
-/**
- * The effective properties of a {@link Selection}, by Spring's rules.
- *
- * <p>{@link Application} resolves only one application, but a request may name several. Their
- * layers are therefore renamed to profile layers of one placeholder application, in the same order.
- * The made-up profile names contain a comma, so that no {@code on-profile} condition can match
- * them.
- */
+/** The effective properties of a {@link Selection}, by Spring's rules. */
 final class ResolvedLayers {
-  private static final ApplicationKeys PLACE = new ApplicationKeys("", "layer");
-
   /**
    * The order of the properties in the response. The entries of a stored file, such as {@code
    * application.yaml}, keep their order, and a key that overrides an entry takes that entry's
@@ -47,57 +38,45 @@ final class ResolvedLayers {
    * A property with its effective value, and the layer and key that give it.
    *
    * @param conditional whether that key gives it only under some profiles
+   * @param text whether the value is a string, even if it looks like a number or a boolean
    */
   record Property(
-      String name, StoredProperty stored, String layer, String key, boolean conditional) {}
+      String name,
+      StoredProperty stored,
+      String layer,
+      String key,
+      boolean conditional,
+      boolean text) {}
 
   private final List<String> layers;
-  private final List<String> aliases = new ArrayList<>();
   private final Application application;
   private final EffectiveConfig config;
+  private final SortedMap<Octets, StoredValue> stored;
 
-  /**
-   * For each key that holds a whole file, whether each of the file's sections (YAML documents) has
-   * a profile condition.
-   */
-  private final Map<String, List<Boolean>> conditions = new HashMap<>();
+  /** For each key that holds a whole file, the file's sections (YAML documents). */
+  private final Map<String, List<Section>> sections = new HashMap<>();
 
   /**
    * Resolves the layers' properties. Throws a {@link Problem} if a key cannot be parsed, because
    * the Config Server protocol has no way to send a warning.
    */
   ResolvedLayers(Selection selection, SortedMap<Octets, StoredValue> stored) {
+    this.stored = stored;
     layers = selection.layers();
-    List<String> profiles = new ArrayList<>();
-    SortedMap<Octets, StoredValue> renamed = new TreeMap<>();
-    Application all = new Application(PLACE, stored);
-    for (String layer : layers) {
-      String profile = profiles.size() + ",";
-      profiles.add(profile);
-      aliases.add(PLACE.layer(profile));
-      Octets alias = Octets.utf8(PLACE.layer(profile));
-      int length = Octets.utf8(layer).length();
-      all.valuesOf(layer)
-          .forEach((key, value) -> renamed.put(alias.concat(key.dropFirst(length)), value));
-    }
-    profiles.addAll(selection.activeProfiles());
-    application = all.withValues(renamed).readAs(Dialect.SPRING, true);
-    config = application.resolve(new StoredKey.Profiles(profiles, selection.activeProfiles()));
+    ApplicationKeys owners = ApplicationKeys.ofLayers(layers).orElseThrow();
+    application = new Application(owners, stored).readAs(Dialect.SPRING, true);
+    config = application.resolve(layers, StoredKey.Profiles.of(selection.activeProfiles()));
     if (!config.unreadable().isEmpty()) {
       Octets key = config.unreadable().firstKey();
       throw new Problem(
           422,
           "unreadable-key",
           "A key cannot be read as properties",
-          "Fix or delete " + storedKey(key.toString()) + ": " + config.unreadable().get(key));
+          "Fix or delete " + key + ": " + config.unreadable().get(key));
     }
   }
 
-  /**
-   * Returns the resolved properties, for expanding {@code ${...}} references. Their keys are not
-   * the stored keys: to resolve several applications together, this class renames all their layers
-   * to layers of one made-up application.
-   */
+  /** Returns the resolved properties, for expanding {@code ${...}} references. */
   EffectiveConfig config() {
     return config;
   }
@@ -116,7 +95,7 @@ final class ResolvedLayers {
 
   private Property propertyOf(StoredClaim winner) {
     String layer = layers.get(winner.rank().layer());
-    String key = storedKey(winner.property().key());
+    String key = winner.property().key();
     // Restore the quotes in a name such as log."a.b". Resolving by Spring's rules dropped them, but
     // Quarkus clients need them, and Config Server keeps them.
     String name =
@@ -125,7 +104,16 @@ final class ResolvedLayers {
             .filter(written -> !written.contains("\"["))
             .filter(written -> SpringNames.unquoted(written).equals(winner.name()))
             .orElse(winner.name());
-    return new Property(name, winner.property(), layer, key, isConditional(winner));
+    return new Property(
+        name, winner.property(), layer, key, isConditional(winner), isText(winner, key));
+  }
+
+  private boolean isText(StoredClaim claim, String key) {
+    if (!claim.rank().inDocument()) {
+      return stored.get(Octets.utf8(key)).isVerbatim();
+    }
+    Entry entry = sectionOf(claim).entries().get(claim.name());
+    return entry != null && entry.quoted();
   }
 
   /** Whether a value applies only under some profiles. */
@@ -135,21 +123,14 @@ final class ResolvedLayers {
         || Math.min(rank.profile(), rank.fileProfile()) != StoredClaim.NO_PROFILE) {
       return true;
     }
-    if (!rank.inDocument()) {
-      return false;
-    }
-    List<Boolean> sections = conditions.computeIfAbsent(claim.property().key(), this::conditionsOf);
-    return sections.get(sections.size() - 1 - rank.sectionsAfter());
+    return rank.inDocument() && sectionOf(claim).condition().isPresent();
   }
 
-  private List<Boolean> conditionsOf(String document) {
-    return application.parse(Octets.utf8(document)).orElseThrow().key().sections().stream()
-        .map(section -> section.condition().isPresent())
-        .toList();
-  }
-
-  private String storedKey(String renamed) {
-    int path = renamed.indexOf('/') + 1;
-    return layers.get(aliases.indexOf(renamed.substring(0, path))) + renamed.substring(path);
+  private Section sectionOf(StoredClaim claim) {
+    List<Section> all =
+        sections.computeIfAbsent(
+            claim.property().key(),
+            key -> application.parse(Octets.utf8(key)).orElseThrow().key().sections());
+    return all.get(all.size() - 1 - claim.rank().sectionsAfter());
   }
 }

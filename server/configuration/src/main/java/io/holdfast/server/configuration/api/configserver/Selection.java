@@ -1,17 +1,20 @@
-package io.holdfast.server.configserver;
+package io.holdfast.server.configuration.api.configserver;
 
+import com.google.common.collect.Lists;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.server.rest.http.Problem;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,9 +23,14 @@ import java.util.stream.Stream;
  *
  * @param file the syntax of the merged file; empty if the client asks for Config Server's JSON
  *     {@code Environment}
+ * @param uses for each of the names that has a list of shared layers, that list
  */
 record Selection(
-    List<String> names, List<String> profiles, Optional<String> label, Optional<Syntax> file) {
+    List<String> names,
+    List<String> profiles,
+    Optional<String> label,
+    Optional<Syntax> file,
+    Map<String, List<String>> uses) {
   static final int LAYERS_MAX = 128;
   private static final Set<String> LABELS = Set.of("main", "master");
   private static final Pattern EXTENSION = Pattern.compile("\\.(?:properties|ya?ml|json)\\z");
@@ -61,14 +69,25 @@ record Selection(
   private static Selection of(
       String names, String profiles, Optional<String> label, Optional<Syntax> file) {
     label.ifPresent(Selection::checkLabel);
-    Selection selection =
-        new Selection(split("application", names), split("profile", profiles), label, file);
-    if ((selection.names.size() + 1L) * (selection.profiles.size() + 1) > LAYERS_MAX) {
+    return new Selection(
+            split("application", names), split("profile", profiles), label, file, Map.of())
+        .withUses(Map.of());
+  }
+
+  /**
+   * Returns this selection with these lists. Throws a {@link Problem} if it has too many layers.
+   */
+  Selection withUses(Map<String, List<String>> lists) {
+    long owners =
+        Stream.concat(names.stream(), lists.values().stream().flatMap(List::stream))
+            .distinct()
+            .count();
+    if ((owners + 1) * (profiles.size() + 1) > LAYERS_MAX) {
       throw Problem.badRequest(
           "too-many-layers",
           "These names and profiles select more than " + LAYERS_MAX + " layers. Request fewer.");
     }
-    return selection;
+    return new Selection(names, profiles, label, file, lists);
   }
 
   /**
@@ -111,12 +130,12 @@ record Selection(
 
   /** Returns this selection with other profiles. Throws a {@link Problem} if they are invalid. */
   Selection withProfiles(List<String> others) {
-    return of(String.join(",", names), String.join(",", others), label, file);
+    return of(String.join(",", names), String.join(",", others), label, file).withUses(uses);
   }
 
   /** Returns the profiles, highest precedence first. */
   List<String> activeProfiles() {
-    return reversed(profiles);
+    return Lists.reverse(profiles);
   }
 
   /**
@@ -126,16 +145,33 @@ record Selection(
    * example, {@code shop} with the profile {@code prod} gives {@code config/shop,prod/}, {@code
    * config/shop/}, {@code config/application,prod/} and {@code config/application/}. If a shared
    * value must win, {@code holdfast apply} copies it into the application's own layers.
+   *
+   * <p>An application that has a list of shared layers gets those in the libraries' order, wherever
+   * the request names them.
    */
   List<String> layers() {
-    List<String> own = new ArrayList<>(reversed(names));
-    own.remove(Layer.SHARED);
-    List<String> layers = new ArrayList<>();
-    for (List<String> group : List.of(own, List.of(Layer.SHARED))) {
+    Set<String> listed = uses.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+    List<List<String>> groups = new ArrayList<>();
+    List<String> others = new ArrayList<>();
+    for (String name : Lists.reverse(names)) {
+      if (uses.containsKey(name)) {
+        groups.add(List.copyOf(others));
+        others.clear();
+        new ApplicationKeys(Layer.DEFAULT_ROOT, name, uses.get(name), false)
+            .owners().stream()
+                .filter(owner -> !owner.isShared())
+                .forEach(owner -> groups.add(List.of(owner.application())));
+      } else if (!listed.contains(name) && !name.equals(Layer.SHARED)) {
+        others.add(name);
+      }
+    }
+    groups.addAll(List.of(others, List.of(Layer.SHARED)));
+    Set<String> layers = new LinkedHashSet<>();
+    for (List<String> group : groups) {
       Stream.concat(activeProfiles().stream(), Stream.of(""))
           .forEach(profile -> group.forEach(name -> layers.add(layer(name, profile))));
     }
-    return layers;
+    return List.copyOf(layers);
   }
 
   /** Returns the {@link #layers} that belong to the profile {@code default}. */
@@ -147,11 +183,5 @@ record Selection(
 
   private static String layer(String name, String profile) {
     return new ApplicationKeys(Layer.DEFAULT_ROOT, name).layer(profile);
-  }
-
-  private static List<String> reversed(List<String> list) {
-    List<String> copy = new ArrayList<>(list);
-    Collections.reverse(copy);
-    return copy;
   }
 }

@@ -3,4 +3,4 @@
  * layers on its event loop, with its caller's permissions. Resolving the properties and writing the
  * response run on the threads of {@code ClientWork}.
  */
-package io.holdfast.server.configserver;
+package io.holdfast.server.configuration.api.configserver;

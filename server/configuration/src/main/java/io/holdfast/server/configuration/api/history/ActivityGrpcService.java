@@ -1,25 +1,28 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.api.history;
 
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.holdfastpb.ActivityGrpc;
 import io.holdfast.api.holdfastpb.ActivityRequest;
 import io.holdfast.api.holdfastpb.ActivityResponse;
+import io.holdfast.server.configuration.api.Calls;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity;
+import io.holdfast.server.configuration.change.usecase.RolloutActivity.Period;
+import io.holdfast.server.configuration.history.ActivityPage;
+import io.holdfast.server.configuration.history.ActivityPosition;
+import io.holdfast.server.configuration.history.ActivityPosition.PageToken;
+import io.holdfast.server.configuration.history.HistoryContext;
 import io.holdfast.server.grpc.Answers;
-import io.holdfast.server.history.ActivityPosition.PageToken;
 import io.holdfast.server.input.Quantity;
-import io.holdfast.server.member.FeatureContext;
-import io.holdfast.server.member.usecase.RolloutActivity;
-import io.holdfast.server.member.usecase.RolloutActivity.Period;
 import java.time.Instant;
 
 /** Implements the gRPC service {@code holdfastpb.Activity}. */
-final class ActivityGrpcService extends ActivityGrpc.ActivityImplBase {
+public final class ActivityGrpcService extends ActivityGrpc.ActivityImplBase {
   private static final int TIME_CHARS_MAX = 50;
 
-  private final FeatureContext context;
+  private final HistoryContext context;
   private final HistoryGrpcService history;
 
-  ActivityGrpcService(FeatureContext context, HistoryGrpcService history) {
+  public ActivityGrpcService(HistoryContext context, HistoryGrpcService history) {
     this.context = context;
     this.history = history;
   }
@@ -31,7 +34,7 @@ final class ActivityGrpcService extends ActivityGrpc.ActivityImplBase {
         observer,
         () -> {
           PageToken start = startOf(request);
-          RolloutActivity rollouts = context.useCases().extensions().get(RolloutActivity.class);
+          RolloutActivity.Source rollouts = context.rollouts();
           return history.read(
               reader ->
                   new ActivityPage(reader, rollouts, start, limit, request.getReveal()).read());
@@ -44,7 +47,7 @@ final class ActivityGrpcService extends ActivityGrpc.ActivityImplBase {
       try {
         return PageToken.decode(request.getPageToken());
       } catch (IllegalArgumentException malformed) {
-        throw HistoryGrpcService.invalid(
+        throw Calls.invalid(
             "invalid page token; use that of the previous page, or none for the first");
       }
     }
@@ -56,7 +59,7 @@ final class ActivityGrpcService extends ActivityGrpc.ActivityImplBase {
                 ? Long.MAX_VALUE
                 : millis("until", request.getUntil(), now));
     if (period.sinceMillis() > period.untilMillis()) {
-      throw HistoryGrpcService.invalid(
+      throw Calls.invalid(
           "the period ends before it starts; since must be the earlier time, as in since 2h until 1h");
     }
     return new PageToken(period, ActivityPosition.START);
@@ -64,12 +67,12 @@ final class ActivityGrpcService extends ActivityGrpc.ActivityImplBase {
 
   private static long millis(String name, String text, Instant now) {
     if (text.length() > TIME_CHARS_MAX) {
-      throw HistoryGrpcService.invalid(name + " is too long; use 1h or 2026-03-01T12:00:00Z");
+      throw Calls.invalid(name + " is too long; use 1h or 2026-03-01T12:00:00Z");
     }
     try {
       return Quantity.moment(text, now).toEpochMilli();
     } catch (IllegalArgumentException invalid) {
-      throw HistoryGrpcService.invalid(name + ": " + invalid.getMessage());
+      throw Calls.invalid(name + ": " + invalid.getMessage());
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.api.history;
 
 import static com.google.common.base.Strings.emptyToNull;
 import static com.google.common.base.Strings.nullToEmpty;
@@ -7,7 +7,9 @@ import io.holdfast.api.holdfastpb.ActivityEntry;
 import io.holdfast.api.holdfastpb.ActivityGrpc;
 import io.holdfast.api.holdfastpb.ActivityRequest;
 import io.holdfast.api.holdfastpb.ActivityRollout;
-import io.holdfast.server.history.ApplicationHistoryResource.ApplicationChange;
+import io.holdfast.server.configuration.api.Fields;
+import io.holdfast.server.configuration.api.history.ApplicationHistoryResource.ApplicationChange;
+import io.holdfast.server.configuration.api.rollout.StatusBody;
 import io.holdfast.server.rest.http.Exchange;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -17,7 +19,6 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.QueryParam;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
@@ -40,7 +41,7 @@ public class ActivityResource {
 
   /** What happened to one application in one revision. */
   public record ActivityItem(
-      @Schema(enumeration = {"change", "rollout", "restart"}) String kind,
+      @Schema(enumeration = {"change", "rollout", "restart", "deletion"}) String kind,
       String prefix,
       String application,
       @Schema(description = "Only a published change has properties, and at most 20 of them.")
@@ -57,6 +58,13 @@ public class ActivityResource {
       String name,
       String draftId,
       @Schema(enumeration = {"running", "paused", "completed", "rolled-back"}) String state,
+      StatusBody status,
+      @Schema(
+              description =
+                  "Whether the leader has put it into its state, and not the entry's user.")
+          boolean automatic,
+      @Schema(format = "date-time", description = "When a temporary change will be undone.")
+          String dueAt,
       @Schema(format = "date-time") String startedAt,
       @Schema(description = "Whether it was started with restarts.") boolean restart,
       @Schema(description = "Whether its instances are still being restarted.") boolean restarting,
@@ -129,7 +137,7 @@ public class ActivityResource {
 
   private static ActivityItem item(ActivityEntry entry) {
     return new ActivityItem(
-        entry.getKind().name().toLowerCase(Locale.ROOT),
+        Fields.word(entry.getKind()),
         entry.getPrefix(),
         entry.getApplication(),
         ApplicationHistoryResource.entry(entry.getDetails()),
@@ -141,8 +149,7 @@ public class ActivityResource {
                 emptyToNull(entry.getApprovalSkipped().getReason()))
             : null,
         new ActivityItemUndo(
-            entry.getUndo().getKind().name().toLowerCase(Locale.ROOT),
-            emptyToNull(entry.getUndo().getNote())));
+            Fields.word(entry.getUndo().getKind()), emptyToNull(entry.getUndo().getNote())));
   }
 
   private static ActivityItemRollout rollout(ActivityRollout rollout) {
@@ -150,6 +157,9 @@ public class ActivityResource {
         rollout.getName(),
         rollout.getDraftId(),
         rollout.getState().replace(' ', '-'),
+        StatusBody.of(rollout.getStatus()),
+        rollout.getAutomatic(),
+        Fields.time(rollout.getDueMillis()),
         Instant.ofEpochMilli(rollout.getStartedMillis()).toString(),
         rollout.getRestart(),
         rollout.getRestarting(),

@@ -1,4 +1,4 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.api.history;
 
 import static com.google.common.base.Strings.emptyToNull;
 
@@ -11,17 +11,17 @@ import io.holdfast.api.holdfastpb.KeyChange;
 import io.holdfast.api.holdfastpb.RollbackRequest;
 import io.holdfast.api.holdfastpb.RollbackResponse;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.configuration.api.Fields;
+import io.holdfast.server.configuration.api.Plan;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
 import io.holdfast.server.rest.v1.BatchResource;
-import io.holdfast.server.rest.v1.Plan;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.QueryParam;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -145,12 +145,9 @@ public class ApplicationHistoryResource {
   }
 
   private static HistoryScope scope(String prefix, String application, String profile) {
-    if (application == null) {
-      throw Problem.invalidParameter("application", "is required");
-    }
     return HistoryScope.newBuilder()
         .setPrefix(Objects.requireNonNullElse(prefix, Layer.DEFAULT_ROOT))
-        .setApplication(application)
+        .setApplication(Fields.required("application", application))
         .setProfile(Objects.requireNonNullElse(profile, ""))
         .build();
   }
@@ -158,7 +155,7 @@ public class ApplicationHistoryResource {
   static ApplicationChange entry(HistoryEntry entry) {
     return new ApplicationChange(
         entry.getRevision(),
-        entry.getTimeMillis() == 0 ? null : Instant.ofEpochMilli(entry.getTimeMillis()).toString(),
+        Fields.time(entry.getTimeMillis()),
         emptyToNull(entry.getUser()),
         emptyToNull(entry.getMessage()),
         emptyToNull(entry.getOrigin()),

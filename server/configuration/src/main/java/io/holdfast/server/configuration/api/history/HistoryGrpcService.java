@@ -1,8 +1,10 @@
-package io.holdfast.server.history;
+package io.holdfast.server.configuration.api.history;
 
-import io.grpc.Status;
+import static io.holdfast.server.configuration.api.Calls.invalid;
+
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.holdfastpb.HistoryChangeResponse;
+import io.holdfast.api.holdfastpb.HistoryEntry;
 import io.holdfast.api.holdfastpb.HistoryGrpc;
 import io.holdfast.api.holdfastpb.HistoryListRequest;
 import io.holdfast.api.holdfastpb.HistoryListResponse;
@@ -11,22 +13,29 @@ import io.holdfast.api.holdfastpb.HistoryRecordRequest;
 import io.holdfast.api.holdfastpb.HistoryScope;
 import io.holdfast.api.holdfastpb.RollbackRequest;
 import io.holdfast.api.holdfastpb.RollbackResponse;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Command.HistoryChange.Action;
+import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Fence;
+import io.holdfast.server.configuration.api.Calls;
+import io.holdfast.server.configuration.history.ApplicationPurge;
+import io.holdfast.server.configuration.history.HistoryContext;
+import io.holdfast.server.configuration.history.HistoryReader;
+import io.holdfast.server.configuration.history.Listing;
+import io.holdfast.server.configuration.history.Restoration;
+import io.holdfast.server.configuration.history.Scope;
 import io.holdfast.server.grpc.Answers;
-import io.holdfast.server.grpc.Credential;
-import io.holdfast.server.grpc.Failures;
 import io.holdfast.server.grpc.memory.CallMemory;
-import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.usecase.AuthChanges;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.undo.RecordedLayers;
 import java.util.Optional;
@@ -35,15 +44,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** Implements the gRPC service {@code holdfastpb.History}. */
-final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
+public final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
   private static final int DEFAULT_LIMIT = 20;
   private static final int LIMIT_MAX = 100;
 
-  private final FeatureContext context;
+  private final HistoryContext context;
   private final MemberContext member;
   private final CommandPath commands;
 
-  HistoryGrpcService(FeatureContext context) {
+  public HistoryGrpcService(HistoryContext context) {
     this.context = context;
     this.member = context.member();
     this.commands = context.replica().commands();
@@ -57,10 +66,25 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
         observer,
         () -> {
           Scope scope = scope(request.getScope());
+          Caller caller = Calls.caller();
+          AuthState auth = member.applier().auth();
+          Caller planner = auth.asPlanner(caller);
+          if (planner.equals(caller)
+              || auth.allows(caller, KeyRange.prefix(scope.layer()), AccessKind.READ)) {
+            return read(
+                reader -> new Listing(reader, scope, request.getReveal()).page(before, limit));
+          }
           return read(
-              reader -> new Listing(reader, scope, request.getReveal()).page(before, limit));
+              planner,
+              reader -> withoutValues(new Listing(reader, scope, false).page(before, limit)));
         },
         (header, page) -> page.setHeader(header).build());
+  }
+
+  /** A planner needs only to know which commit wrote which keys. */
+  private static HistoryListResponse.Builder withoutValues(HistoryListResponse.Builder page) {
+    page.getEntriesBuilderList().forEach(HistoryEntry.Builder::clearChanges);
+    return page;
   }
 
   @Override
@@ -93,7 +117,10 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
 
   /** Runs {@code work} with a history reader for the caller of the current gRPC call. */
   <T> CompletionStage<Response<T>> read(Function<HistoryReader, T> work) {
-    Caller caller = Credential.current().caller();
+    return read(Calls.caller(), work);
+  }
+
+  private <T> CompletionStage<Response<T>> read(Caller caller, Function<HistoryReader, T> work) {
     Optional<ResponseMemory> memory = CallMemory.ofResponse();
 
     return context
@@ -116,7 +143,7 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
         () -> {
           Scope scope = scope(request.getPrefix(), request.getApplication(), "");
           return ApplicationPurge.run(
-              context, Credential.current().caller(), scope, request.getKeepRevisions(), fence);
+              context, Calls.caller(), scope, request.getKeepRevisions(), fence);
         },
         (header, report) ->
             HistoryChangeResponse.newBuilder().setHeader(header).setPurge(report).build());
@@ -130,9 +157,7 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
         observer,
         () ->
             new AuthChanges(member, commands)
-                .make(
-                    Credential.current().caller(),
-                    new Command.HistoryChange(action, Key.of(withinLimit(root)))),
+                .make(Calls.caller(), new Command.HistoryChange(action, Key.of(withinLimit(root)))),
         (header, nothing) -> HistoryChangeResponse.newBuilder().setHeader(header).build());
   }
 
@@ -164,9 +189,5 @@ final class HistoryGrpcService extends HistoryGrpc.HistoryImplBase {
       throw invalid("only layers with a prefix of up to 256 bytes have a history");
     }
     return prefix;
-  }
-
-  static RuntimeException invalid(String problem) {
-    return Failures.withoutTrace(Status.INVALID_ARGUMENT.withDescription("holdfast: " + problem));
   }
 }

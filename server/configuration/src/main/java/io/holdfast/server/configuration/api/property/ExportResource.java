@@ -1,19 +1,27 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.property;
 
 import static io.holdfast.server.rest.v1.RestApplication.AT_REVISION;
 
+import io.holdfast.api.holdfastpb.KeyChange;
+import io.holdfast.api.holdfastpb.LastingValuesRequest;
+import io.holdfast.api.holdfastpb.LastingValuesResponse;
+import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.formats.exporting.Export;
 import io.holdfast.formats.exporting.Export.Style;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.formats.text.ShortList;
+import io.holdfast.server.configuration.api.PrefixReader;
+import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.grpc.NoteHeader;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Payload;
 import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.rest.v1.KeyName;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.validation.constraints.Min;
@@ -26,6 +34,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -115,7 +124,11 @@ public class ExportResource {
       @QueryParam("masked")
           @DefaultValue("false")
           @Parameter(description = "Mask the secrets. The file is then only for display.")
-          boolean masked) {
+          boolean masked,
+      @QueryParam("reveal")
+          @DefaultValue("false")
+          @Parameter(description = "Include the secrets. Without it, a file with one is refused.")
+          boolean reveal) {
     List<String> prefixes;
     try {
       export = new Export(prefix, style, syntax, !noProfiles);
@@ -123,21 +136,82 @@ public class ExportResource {
     } catch (IllegalArgumentException invalid) {
       throw Problem.badRequest("invalid-parameter", invalid.getMessage());
     }
-    reader = new PrefixReader(exchange, "export", prefixes, revision);
+    prefixes.forEach(KeyName::checkPrefix);
     Function<SortedMap<Octets, StoredValue>, String> writer =
         stored -> {
+          MaskedExport masks = new MaskedExport(exchange, stored);
           if (!masked) {
+            requireNone(reveal ? List.of() : masks.secretKeys());
             return write(stored);
           }
-          MaskedExport masks = new MaskedExport(exchange, stored);
           return style == Style.APPLICATION
               ? masks.file(prefixes.get(0), syntax, write(stored))
               : MaskedExport.withReadableMasks(write(masks.values()));
         };
     return follow(Optional.ofNullable(dialect))
-        .thenCompose(ready -> reader.read())
+        .thenCompose(ready -> read(prefixes, revision))
         .thenCompose(stored -> exchange.work(fileBytes(stored), () -> writer.apply(stored)))
         .thenApply(file -> respond(Payload.text(syntax.mediaType(), file)));
+  }
+
+  /** A file has no deadline, so it gets the values that remain after the temporary changes. */
+  private CompletionStage<SortedMap<Octets, StoredValue>> read(
+      List<String> prefixes, long revision) {
+    return lastingValues(revision > 0 ? List.of() : prefixes)
+        .thenCompose(
+            lasting -> {
+              long at =
+                  lasting.getChangesCount() > 0 ? lasting.getHeader().getRevision() : revision;
+              reader = new PrefixReader(exchange, "export", prefixes, at);
+              return reader.read().thenApply(stored -> with(lasting, stored));
+            });
+  }
+
+  private CompletionStage<LastingValuesResponse> lastingValues(List<String> prefixes) {
+    CompletionStage<LastingValuesResponse> none =
+        CompletableFuture.completedStage(LastingValuesResponse.getDefaultInstance());
+    if (prefixes.isEmpty()) {
+      return none;
+    }
+    return exchange
+        .call(
+            RolloutsGrpc.getLastingValuesMethod(),
+            LastingValuesRequest.newBuilder().addAllPrefixes(prefixes).build())
+        // An anonymous caller may be allowed to read keys, but not rollouts.
+        .exceptionallyCompose(
+            failure ->
+                Problem.isCausedBy(failure, EtcdError.USER_NAME_IS_EMPTY)
+                    ? none
+                    : CompletableFuture.failedStage(failure));
+  }
+
+  private static SortedMap<Octets, StoredValue> with(
+      LastingValuesResponse lasting, SortedMap<Octets, StoredValue> stored) {
+    for (KeyChange change : lasting.getChangesList()) {
+      Octets key = Octets.of(change.getKey().toByteArray());
+      if (change.hasPut()) {
+        stored.put(
+            key,
+            new StoredValue(
+                Octets.of(change.getPut().getValue().toByteArray()),
+                Optional.of(change.getPut().getContentType().toStringUtf8())
+                    .filter(type -> !type.isEmpty()),
+                change.getModRevision()));
+      } else {
+        stored.remove(key);
+      }
+    }
+    return stored;
+  }
+
+  private static void requireNone(List<String> secrets) {
+    if (!secrets.isEmpty()) {
+      throw Problem.badRequest(
+          "has-secrets",
+          "The file would contain secrets: "
+              + ShortList.of(secrets, NOTES_MAX)
+              + ". Add reveal=true to include them, or run holdfast export --no-secrets.");
+    }
   }
 
   private CompletionStage<Void> follow(Optional<Dialect> given) {

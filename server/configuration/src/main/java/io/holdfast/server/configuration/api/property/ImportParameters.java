@@ -1,4 +1,4 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.property;
 
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportOptions.Format;

@@ -1,20 +1,19 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.property;
 
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.KeyUpdate;
 import io.holdfast.formats.layers.Layers;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.configuration.api.JsonRequest;
+import io.holdfast.server.configuration.api.PrefixReader;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
-import io.holdfast.server.rest.http.JsonBodies;
 import io.holdfast.server.rest.http.Problem;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,9 +25,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /**
  * Tells a client that is about to copy, restore or create keys which further writes it needs, so
@@ -39,7 +36,6 @@ import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 @Path("/layer-update")
 @RequestScoped
 public class LayerUpdateResource {
-  private static final String INVALID = "invalid-body";
 
   /** The request: the keys that the client intends to write. */
   @Schema(
@@ -56,7 +52,8 @@ public class LayerUpdateResource {
       @Schema(description = "The revision at which the source is read; 0 for the current one.")
           long revision,
       @Schema(description = "Whether the source's keys are deleted.") boolean move,
-      @Schema(description = "What the layers start with, if it is not config/.") String prefix) {}
+      @Schema(description = "What the layers start with, if it is not config/.") String prefix)
+      implements JsonRequest {}
 
   /** The response: the keys that the client must also rewrite, delete or leave out. */
   public record LayerCorrections(
@@ -77,16 +74,11 @@ public class LayerUpdateResource {
       operationId = "previewLayerUpdate",
       summary = "List what a copy or restore of keys needs to keep the effective properties",
       description = "Writes nothing. A 409 names the keys whose order one revision would reverse.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = LayerWrite.class)))
-  public CompletionStage<LayerCorrections> preview(byte[] body) throws IOException {
-    LayerWrite write =
-        JsonBodies.read(new ByteArrayInputStream(body), LayerWrite.class, INVALID, "a JSON object");
+  public CompletionStage<LayerCorrections> preview(LayerWrite write) {
     List<String> given = Objects.requireNonNullElse(write.keys, List.of());
     if (write.target == null || write.revision < 0 || given.stream().anyMatch(Objects::isNull)) {
-      throw Problem.badRequest(
-          INVALID, "The body needs target, keys as strings, and no negative revision.");
+      throw JsonRequest.invalid(
+          "The body needs target, keys as strings, and no negative revision.");
     }
     Layers layers =
         write.prefix == null ? Layers.DEFAULT : Layers.under(write.prefix).or(Layers.DEFAULT);

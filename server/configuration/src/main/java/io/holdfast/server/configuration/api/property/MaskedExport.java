@@ -1,11 +1,13 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.property;
 
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.rest.http.Exchange;
+import io.holdfast.server.rest.v1.Masks;
 import io.holdfast.server.service.Secrecy;
 import io.holdfast.server.service.SecretService;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -36,6 +38,18 @@ record MaskedExport(Exchange exchange, SortedMap<Octets, StoredValue> stored) {
               : value;
         });
     return masked;
+  }
+
+  /** Returns the keys whose values are secret or encrypted. */
+  List<String> secretKeys() {
+    Iterator<Secrecy> found = classify().iterator();
+    List<String> keys = new ArrayList<>();
+    for (Octets key : stored.keySet()) {
+      if (found.next().isMasked()) {
+        keys.add(key.toString());
+      }
+    }
+    return keys;
   }
 
   /**

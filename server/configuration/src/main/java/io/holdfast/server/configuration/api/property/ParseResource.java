@@ -1,4 +1,4 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.property;
 
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
@@ -8,17 +8,20 @@ import io.holdfast.api.holdfastpb.EncryptionStatusResponse;
 import io.holdfast.formats.importing.ImportOptions;
 import io.holdfast.formats.importing.ImportPlan;
 import io.holdfast.formats.keys.Dialect;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Message;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Position;
 import io.holdfast.formats.text.Warnings;
+import io.holdfast.server.configuration.api.PrefixReader;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.rest.v1.Entry;
+import io.holdfast.server.rest.v1.Operations;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.BeanParam;
@@ -121,8 +124,29 @@ public class ParseResource {
                     .map(dialect -> exchange.work(workingBytes, () -> follow(plan, dialect)))
                     .orElse(CompletableFuture.completedStage(plan)))
         .thenCompose(this::keepEncrypted)
-        .thenCompose(kept -> new PrefixReader(exchange, "import", plan.folders(), 0).read())
+        .thenCompose(kept -> readFolders(plan))
         .thenCompose(stored -> exchange.work(workingBytes, () -> changes(plan, stored)));
+  }
+
+  private CompletionStage<SortedMap<Octets, StoredValue>> readFolders(ImportPlan plan) {
+    PrefixReader reader = new PrefixReader(exchange, "import", plan.folders(), 0);
+    return reader
+        .read()
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedStage(
+                    Operations.isDenied(failure) && !reader.prefix().equals(plan.folders().get(0))
+                        ? unreadableLayer(reader.prefix())
+                        : failure));
+  }
+
+  private static Problem unreadableLayer(String layer) {
+    return new Problem(
+        403,
+        "permission-denied",
+        "Permission denied",
+        "The file has a section for %s, which you may not read. Remove that section."
+            .formatted(layer));
   }
 
   private static ImportPlan follow(ImportPlan plan, Dialect published) {
@@ -169,7 +193,12 @@ public class ParseResource {
     Warnings warnings = new Warnings();
     try {
       StoredDocument.of(key, Optional.ofNullable(contentType))
-          .ifPresent(document -> document.parse(document.text(Octets.of(value)).text(), warnings));
+          .ifPresent(
+              document -> {
+                String text = document.text(Octets.of(value)).text();
+                document.checkNew(text);
+                document.parse(text, warnings);
+              });
     } catch (InvalidFileException invalid) {
       throw unreadable(invalid);
     }

@@ -1,4 +1,4 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.property;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.api.mvccpb.KeyValue;

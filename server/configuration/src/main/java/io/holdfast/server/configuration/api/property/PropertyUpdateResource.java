@@ -1,4 +1,4 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.property;
 
 import static com.google.common.base.Strings.nullToEmpty;
 
@@ -6,32 +6,29 @@ import io.holdfast.api.holdfastpb.PropertiesRequest;
 import io.holdfast.api.holdfastpb.PropertiesResponse;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.configuration.api.JsonRequest;
 import io.holdfast.server.input.CommaList;
+import io.holdfast.server.property.PropertyUpdate;
+import io.holdfast.server.property.RefusedUpdate;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
-import io.holdfast.server.rest.http.JsonBodies;
 import io.holdfast.server.rest.http.Problem;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /** Translates edits of properties into the keys of one layer. It writes nothing. */
 @Path("/property-update")
 @RequestScoped
 public class PropertyUpdateResource {
-  private static final String INVALID = "invalid-body";
 
   /** The request: the properties to set, remove or copy. */
   @Schema(
@@ -45,10 +42,32 @@ public class PropertyUpdateResource {
       @Schema(description = "The properties that get a new value.") List<String> set,
       @Schema(description = "The properties that the layer no longer sets.") List<String> remove,
       @Schema(description = "Instead: properties or lists to copy.") List<String> copy,
-      @Schema(description = "The profiles that they are copied from.") String from) {}
+      @Schema(description = "The profiles that they are copied from.") String from)
+      implements JsonRequest {}
 
   /** The response: the keys to write. */
-  public record PropertyWrites(List<PropertyUpdate.Write> writes) {}
+  public record PropertyWrites(List<PropertyWrite> writes) {}
+
+  /** The write of one key. Null fields are left out. */
+  public record PropertyWrite(
+      String key,
+      String property,
+      @Schema(enumeration = {"set", "remove", "copy"}) String action,
+      boolean secret,
+      @Schema(description = "The value to copy.") String value,
+      @Schema(description = "The key that it comes from.") String source,
+      @Schema(description = "The higher layer that sets the property.") String hiddenBy) {
+    static PropertyWrite of(PropertyUpdate.Write one) {
+      return new PropertyWrite(
+          one.key(),
+          one.property(),
+          one.action(),
+          one.secret(),
+          one.value(),
+          one.source(),
+          one.hiddenBy());
+    }
+  }
 
   @Inject Exchange exchange;
 
@@ -58,22 +77,15 @@ public class PropertyUpdateResource {
       operationId = "previewPropertyUpdate",
       summary = "List the keys that set, remove or copy properties in a layer",
       description = "Writes nothing. The response has the values to copy, also those of secrets.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = PropertyEdits.class)))
-  public CompletionStage<PropertyWrites> preview(byte[] body) throws IOException {
-    PropertyEdits edits =
-        JsonBodies.read(
-            new ByteArrayInputStream(body), PropertyEdits.class, INVALID, "a JSON object");
+  public CompletionStage<PropertyWrites> preview(PropertyEdits edits) {
     if (edits.application == null
         || (edits.copy != null && (edits.set != null || edits.remove != null))) {
-      throw Problem.badRequest(
-          INVALID, "The body needs application, and either copy, or set and remove.");
+      throw JsonRequest.invalid("The body needs application, and either copy, or set and remove.");
     }
     String root = Objects.requireNonNullElse(edits.prefix, Layer.DEFAULT_ROOT);
     return read(root, edits.application, edits.profile)
         .thenCompose(target -> update(root, edits, target))
-        .thenApply(PropertyWrites::new);
+        .thenApply(writes -> new PropertyWrites(writes.stream().map(PropertyWrite::of).toList()));
   }
 
   private CompletionStage<List<PropertyUpdate.Write>> update(
@@ -82,8 +94,7 @@ public class PropertyUpdateResource {
     Layer own =
         Layer.of(layer, root)
             .filter(any -> target.getLayersList().contains(layer))
-            .orElseThrow(
-                () -> Problem.badRequest(INVALID, "These profiles do not read that layer."));
+            .orElseThrow(() -> JsonRequest.invalid("These profiles do not read that layer."));
     CompletionStage<PropertiesResponse> reading = CompletableFuture.completedStage(target);
     if (edits.copy != null) {
       reading = read(root, edits.application, edits.from);
@@ -94,15 +105,22 @@ public class PropertyUpdateResource {
       reading = read(root, own.application(), own.profile().orElse(""));
     }
     return reading.thenCompose(
-        source ->
-            exchange.work(
-                0,
-                () -> {
-                  PropertyUpdate update = new PropertyUpdate(target, layer, source);
-                  return edits.copy != null
-                      ? update.copying(names(edits.copy))
-                      : update.editing(names(edits.set), names(edits.remove));
-                }));
+        source -> exchange.work(0, () -> writes(new PropertyUpdate(target, layer, source), edits)));
+  }
+
+  private static List<PropertyUpdate.Write> writes(PropertyUpdate update, PropertyEdits edits) {
+    try {
+      return edits.copy != null
+          ? update.copying(names(edits.copy))
+          : update.editing(names(edits.set), names(edits.remove));
+    } catch (RefusedUpdate refusal) {
+      throw switch (refusal.reason()) {
+        case UNREADABLE_SOURCE ->
+            new Problem(403, "permission-denied", refusal.title(), refusal.getMessage());
+        case STILL_SET -> new Problem(409, "still-set", refusal.title(), refusal.getMessage());
+        case CONTRADICTORY -> JsonRequest.invalid(refusal.getMessage());
+      };
+    }
   }
 
   private CompletionStage<PropertiesResponse> read(String root, String name, String profiles) {
@@ -121,7 +139,7 @@ public class PropertyUpdateResource {
 
   private static List<String> names(List<String> given) {
     if (given != null && given.stream().anyMatch(name -> nullToEmpty(name).isEmpty())) {
-      throw Problem.badRequest(INVALID, "The name of a property must not be null or empty.");
+      throw JsonRequest.invalid("The name of a property must not be null or empty.");
     }
     return Objects.requireNonNullElse(given, List.of());
   }

@@ -1,4 +1,4 @@
-package io.holdfast.server.rest.v1;
+package io.holdfast.server.configuration.api.property;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -7,10 +7,16 @@ import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.api.Fields;
 import io.holdfast.server.reserved.RecordKeys;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
-import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.rest.v1.Entry;
+import io.holdfast.server.rest.v1.KeyName;
+import io.holdfast.server.rest.v1.Masks;
+import io.holdfast.server.rest.v1.Operations;
+import io.holdfast.server.rest.v1.PagedRange;
+import io.holdfast.server.rest.v1.Paging;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.validation.constraints.Max;
@@ -114,10 +120,7 @@ public class SearchResource {
                       + " in the entries of documents. Dots, slashes, hyphens and underscores are"
                       + " equivalent.")
           boolean properties) {
-    if (text == null || text.isEmpty()) {
-      throw Problem.invalidParameter("text", "is required");
-    }
-    String wanted = text.toLowerCase(Locale.ROOT);
+    String wanted = Fields.nonEmpty("text", text).toLowerCase(Locale.ROOT);
     if (properties) {
       byProperty = Optional.of(new PropertySearch(text));
     }

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
@@ -6,8 +6,9 @@ import io.holdfast.api.holdfastpb.AlertReportRequest;
 import io.holdfast.api.holdfastpb.AlertsGrpc;
 import io.holdfast.api.holdfastpb.AlertsRequest;
 import io.holdfast.api.holdfastpb.AlertsResponse;
+import io.holdfast.server.configuration.api.Calls;
+import io.holdfast.server.configuration.change.usecase.AlertUseCases;
 import io.holdfast.server.grpc.Answers;
-import io.holdfast.server.rollout.usecase.AlertUseCases;
 import java.util.List;
 import java.util.Set;
 
@@ -33,16 +34,14 @@ public final class AlertsGrpcService extends AlertsGrpc.AlertsImplBase {
             Set.copyOf(request.getResolvedList()),
             request.getTtlSeconds());
     Answers.send(
-        observer,
-        () -> alerts.report(RolloutsGrpcService.requester(), report),
-        AlertsGrpcService::response);
+        observer, () -> alerts.report(Calls.requester(), report), AlertsGrpcService::response);
   }
 
   @Override
   public void list(AlertsRequest request, StreamObserver<AlertsResponse> observer) {
     Answers.send(
         observer,
-        () -> alerts.list(RolloutsGrpcService.requester(), request.getLayer(), request.getName()),
+        () -> alerts.list(Calls.requester(), request.getLayer(), request.getName()),
         AlertsGrpcService::response);
   }
 
@@ -50,7 +49,7 @@ public final class AlertsGrpcService extends AlertsGrpc.AlertsImplBase {
   public void clear(AlertsRequest request, StreamObserver<AlertsResponse> observer) {
     Answers.send(
         observer,
-        () -> alerts.clear(RolloutsGrpcService.requester(), request.getLayer(), request.getName()),
+        () -> alerts.clear(Calls.requester(), request.getLayer(), request.getName()),
         AlertsGrpcService::response);
   }
 

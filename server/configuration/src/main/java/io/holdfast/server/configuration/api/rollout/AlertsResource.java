@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import static com.google.common.base.Strings.isNullOrEmpty;
 import static com.google.common.base.Strings.nullToEmpty;
@@ -13,6 +13,8 @@ import io.holdfast.api.holdfastpb.FiringAlert;
 import io.holdfast.api.holdfastpb.RolloutAbortRequest;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.configuration.api.Fields;
+import io.holdfast.server.configuration.api.JsonRequest;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
@@ -41,10 +43,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /**
  * A webhook receiver for Alertmanager: a firing alert aborts its application's rollouts, and blocks
@@ -64,7 +64,7 @@ public class AlertsResource {
   /** The fields of Alertmanager's webhook payload (version 4) that are used. */
   @JsonIgnoreProperties(ignoreUnknown = true)
   @Schema(requiredProperties = "alerts")
-  public record AlertNotification(List<Alert> alerts) {}
+  public record AlertNotification(List<Alert> alerts) implements JsonRequest {}
 
   /** One alert of a notification. */
   @JsonIgnoreProperties(ignoreUnknown = true)
@@ -108,9 +108,6 @@ public class AlertsResource {
       operationId = "receiveAlerts",
       summary = "Abort and block the rollouts of applications with a firing alert",
       description = "A webhook for Alertmanager. It also returns 200 if nothing is in progress.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = AlertNotification.class)))
   public CompletionStage<AlertOutcome> receive(
       @QueryParam("application")
           @Parameter(description = "The default is each alert's label application.")
@@ -128,7 +125,7 @@ public class AlertsResource {
               description =
                   "Seconds until an alert expires unless it is repeated. The default is 5 hours.")
           long ttl,
-      byte[] body) {
+      AlertNotification body) {
     if (application != null && !APPLICATION.matcher(application).matches()) {
       throw Problem.invalidParameter("application", "must be a name without a slash or a comma");
     }
@@ -141,8 +138,7 @@ public class AlertsResource {
     if (ttl < 0 || ttl > TTL_SECONDS_MAX) {
       throw Problem.invalidParameter("ttl", "must be a number of seconds, up to 7 days");
     }
-    Map<String, List<Alert>> byLayer =
-        byLayer(Requests.read(body, AlertNotification.class), application, profile);
+    Map<String, List<Alert>> byLayer = byLayer(body, application, profile);
     CompletionStage<?> done = exchange.asUser();
     for (Map.Entry<String, List<Alert>> one : byLayer.entrySet()) {
       String layer = prefix + one.getKey() + "/";
@@ -159,7 +155,7 @@ public class AlertsResource {
   private Map<String, List<Alert>> byLayer(
       AlertNotification notification, String application, String profile) {
     if (notification.alerts == null) {
-      throw Requests.invalid("The body must be an Alertmanager notification, with alerts.");
+      throw JsonRequest.invalid("The body must be an Alertmanager notification, with alerts.");
     }
     Map<String, List<Alert>> byLayer = new LinkedHashMap<>();
     for (Alert alert : notification.alerts) {
@@ -309,11 +305,8 @@ public class AlertsResource {
   public CompletionStage<FiringAlerts> clear(
       @QueryParam("layer") @Parameter(description = LAYER, required = true) String layer,
       @QueryParam("name") @Parameter(description = "The default is all alerts.") String name) {
-    if (isNullOrEmpty(layer)) {
-      throw Problem.invalidParameter("layer", "is required");
-    }
     return exchange
-        .call(AlertsGrpc.getClearMethod(), selection(layer, name))
+        .call(AlertsGrpc.getClearMethod(), selection(Fields.nonEmpty("layer", layer), name))
         .thenApply(AlertsResource::of);
   }
 

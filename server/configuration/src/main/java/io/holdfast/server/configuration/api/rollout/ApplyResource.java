@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.ApplyRequest;
@@ -15,9 +15,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /**
  * Applies a set of changes in one revision, even if it has more keys than an ordinary transaction
@@ -36,11 +33,7 @@ public class ApplyResource {
       description =
           "If a modRevision does not match, nothing is written and the 412 response lists up to 100"
               + " conflicting keys.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = Requests.ChangeList.class)))
-  public CompletionStage<BatchResource.Written> apply(byte[] body) {
-    Requests.ChangeList last = Requests.read(body, Requests.ChangeList.class);
+  public CompletionStage<BatchResource.Written> apply(Requests.ChangeList last) {
     ApplyRequest request =
         ApplyRequest.newBuilder()
             .setChanges(Requests.changeSet(last.upload(), last.changes()))

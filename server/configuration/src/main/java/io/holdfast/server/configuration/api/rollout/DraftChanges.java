@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.holdfast.api.holdfastpb.DraftDiffResponse;

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import static com.google.common.base.Strings.emptyToNull;
 import static com.google.common.base.Strings.nullToEmpty;
@@ -11,11 +11,12 @@ import io.holdfast.api.holdfastpb.PreviewResponse;
 import io.holdfast.api.holdfastpb.PreviewRevision;
 import io.holdfast.api.holdfastpb.PreviewsGrpc;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.api.JsonRequest;
+import io.holdfast.server.configuration.api.Plan;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.LargeBody;
 import io.holdfast.server.rest.v1.BatchResource;
-import io.holdfast.server.rest.v1.Plan;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -34,6 +35,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 @Path("/preview")
 @RequestScoped
 public class PreviewResource {
+  private static final int BODY_BYTES_MAX = 16 << 20;
   private static final long ELEMENTS_MAX = 500_000;
   private static final long ELEMENT_BYTES = 150;
 
@@ -114,7 +116,7 @@ public class PreviewResource {
 
   @POST
   @Consumes(ContentTypes.JSON)
-  @LargeBody(bytesMax = 16 << 20)
+  @LargeBody(bytesMax = BODY_BYTES_MAX)
   @Operation(
       operationId = "previewChanges",
       summary = "List the writes, changed properties, refusals and warnings of changes",
@@ -150,17 +152,17 @@ public class PreviewResource {
       throw WorkMeter.exceeded();
     }
     WorkMeter.hold(ELEMENT_BYTES * elements);
-    return Requests.read(body, Request.class);
+    return JsonRequest.read(body, Request.class);
   }
 
   private static PreviewRequest message(Request request) {
     if (request.changes != null && request.revisions != null) {
-      throw Requests.invalid("Specify either changes or revisions.");
+      throw JsonRequest.invalid("Specify either changes or revisions.");
     }
     PlanOptions.Builder options =
         PlanOptions.newBuilder()
-            .addAllApplications(all(request.applications))
-            .addAllProfiles(all(request.profiles))
+            .addAllApplications(JsonRequest.all(request.applications))
+            .addAllProfiles(JsonRequest.all(request.profiles))
             .setReveal(request.reveal)
             .setDialect(nullToEmpty(request.dialect))
             .setAfter(nullToEmpty(request.page));
@@ -187,20 +189,13 @@ public class PreviewResource {
     try {
       message.setAfter(ByteString.copyFrom(Base64.getDecoder().decode(nullToEmpty(request.after))));
     } catch (IllegalArgumentException malformed) {
-      throw Requests.invalid("The field after must be the usage of an earlier response.");
+      throw JsonRequest.invalid("The field after must be the usage of an earlier response.");
     }
     return message.build();
   }
 
-  private static <T> List<T> all(List<T> given) {
-    if (given != null && given.stream().anyMatch(one -> one == null)) {
-      throw Requests.invalid("An array must not contain null.");
-    }
-    return given == null ? List.of() : given;
-  }
-
   private static List<PreviewRevision> revisions(List<List<BatchResource.Change>> given) {
-    return all(given).stream()
+    return JsonRequest.all(given).stream()
         .map(changes -> changes.stream().map(BatchResource::keyChangeOf).toList())
         .map(changes -> PreviewRevision.newBuilder().addAllChanges(changes).build())
         .toList();

@@ -1,14 +1,16 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
+
+import static io.holdfast.server.configuration.api.Calls.invalid;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
+import io.holdfast.api.holdfastpb.MaskedKeysRequest;
+import io.holdfast.api.holdfastpb.MaskedKeysResponse;
 import io.holdfast.api.holdfastpb.PreviewDraft;
 import io.holdfast.api.holdfastpb.PreviewFinding;
 import io.holdfast.api.holdfastpb.PreviewPart;
@@ -18,18 +20,21 @@ import io.holdfast.api.holdfastpb.PreviewRevision;
 import io.holdfast.api.holdfastpb.PreviewUsage;
 import io.holdfast.api.holdfastpb.PreviewWrite;
 import io.holdfast.api.holdfastpb.PreviewsGrpc;
+import io.holdfast.server.configuration.api.Calls;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Preview;
+import io.holdfast.server.configuration.change.usecase.Previews;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.configuration.check.PlanMessages;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.grpc.Answers;
 import io.holdfast.server.grpc.Failures;
-import io.holdfast.server.grpc.PlanMessages;
+import io.holdfast.server.grpc.Responses;
 import io.holdfast.server.grpc.memory.CallMemory;
 import io.holdfast.server.memory.Reservation;
 import io.holdfast.server.memory.ResponseMemory;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.usecase.Previews;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.Preview;
+import io.holdfast.server.service.WriteFinding;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
@@ -80,15 +85,25 @@ public final class PreviewsGrpcService extends PreviewsGrpc.PreviewsImplBase {
         observer,
         () ->
             previews.preview(
-                RolloutsGrpcService.requester().with(asked),
-                request(request),
-                CallMemory.ofResponse()),
+                Calls.requester().with(asked), request(request), CallMemory.ofResponse()),
         PreviewsGrpcService::response);
   }
 
   @Override
   public StreamObserver<PreviewPart> previewInParts(StreamObserver<PreviewResponse> observer) {
     return new Parts(observer, CallMemory.ofResponse().map(ResponseMemory::reservation));
+  }
+
+  @Override
+  public void maskedKeys(MaskedKeysRequest request, StreamObserver<MaskedKeysResponse> observer) {
+    Answers.send(
+        observer,
+        () -> previews.maskedKeys(Calls.caller(), request.getPrefix(), CallMemory.ofResponse()),
+        (header, pairs) ->
+            MaskedKeysResponse.newBuilder()
+                .setHeader(header)
+                .addAllKvs(pairs.stream().map(Responses::keyValue).toList())
+                .build());
   }
 
   private static Previews.Request request(PreviewRequest request) {
@@ -129,10 +144,6 @@ public final class PreviewsGrpcService extends PreviewsGrpc.PreviewsImplBase {
     }
   }
 
-  private static StatusRuntimeException invalid(String detail) {
-    return Failures.withoutTrace(Status.INVALID_ARGUMENT.withDescription("holdfast: " + detail));
-  }
-
   private static PreviewResponse response(ResponseHeader header, Preview preview) {
     PreviewResponse.Builder response =
         PreviewResponse.newBuilder()
@@ -153,7 +164,7 @@ public final class PreviewsGrpcService extends PreviewsGrpc.PreviewsImplBase {
       }
     }
     for (int revision = 0; revision < preview.findings().size(); revision++) {
-      for (Preview.Finding finding : preview.findings().get(revision)) {
+      for (WriteFinding finding : preview.findings().get(revision)) {
         response.addFindings(
             PreviewFinding.newBuilder()
                 .setKind(PreviewFinding.Kind.valueOf(finding.kind().name()))

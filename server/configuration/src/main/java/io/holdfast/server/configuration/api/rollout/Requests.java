@@ -1,25 +1,19 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import static com.google.common.base.Strings.nullToEmpty;
 
 import io.holdfast.api.holdfastpb.ChangeSet;
-import io.holdfast.server.rest.http.JsonBodies;
-import io.holdfast.server.rest.http.Problem;
+import io.holdfast.server.configuration.api.JsonRequest;
 import io.holdfast.server.rest.v1.BatchResource;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
-/** The request bodies of this package. Absent fields are null, false or 0. */
+/** The request bodies of this package. */
 public final class Requests {
   static final String DRAFT_ID =
       "The request fails unless the draft has this ID, that is, unless it is the reviewed one.";
   private static final String CHANGES =
       "As in /api/v1/batch, but modRevision is optional, and a key keeps its lease.";
-  private static final String INVALID = "invalid-body";
   private static final long SECONDS_MAX = Integer.MAX_VALUE;
 
   private Requests() {}
@@ -39,7 +33,8 @@ public final class Requests {
    */
   @Schema(additionalProperties = Schema.False.class)
   public record ChangeList(
-      Upload upload, @Schema(description = CHANGES) List<BatchResource.Change> changes) {}
+      Upload upload, @Schema(description = CHANGES) List<BatchResource.Change> changes)
+      implements JsonRequest {}
 
   /** The request body for creating a draft. */
   @Schema(
@@ -55,17 +50,20 @@ public final class Requests {
       @Schema(
               description =
                   "Restore the previous values this long after the publication; from 1 second to 30 days.")
-          Double durationSeconds) {}
+          Double durationSeconds)
+      implements JsonRequest {}
 
   /** The request body for approving a draft, or for pausing, resuming or promoting a rollout. */
   @Schema(additionalProperties = Schema.False.class)
-  public record ReviewedDraft(@Schema(description = DRAFT_ID) String draftId) {}
+  public record ReviewedDraft(@Schema(description = DRAFT_ID) String draftId)
+      implements JsonRequest {}
 
   /** The request body for rejecting a draft. */
   @Schema(requiredProperties = "message", additionalProperties = Schema.False.class)
   public record RejectedDraft(
       @Schema(description = DRAFT_ID) String draftId,
-      @Schema(description = "Why; up to 1,000 characters.") String message) {}
+      @Schema(description = "Why; up to 1,000 characters.") String message)
+      implements JsonRequest {}
 
   /** The request body for starting a rollout. */
   @Schema(additionalProperties = Schema.False.class)
@@ -88,12 +86,12 @@ public final class Requests {
               description =
                   "With restart: how long an instance may take to become ready. The default is 300.")
           double startTimeoutSeconds,
-      @Schema(description = "Start despite the alerts that are firing now.")
-          boolean ignoreAlerts) {}
+      @Schema(description = "Start despite the alerts that are firing now.") boolean ignoreAlerts)
+      implements JsonRequest {}
 
   /** The request body for aborting a rollout. */
   @Schema(additionalProperties = Schema.False.class)
-  public record AbortOptions(String reason) {}
+  public record AbortOptions(String reason) implements JsonRequest {}
 
   /** The request body for reverting a rollout. */
   @Schema(additionalProperties = Schema.False.class)
@@ -102,7 +100,8 @@ public final class Requests {
       @Schema(description = "Do not restart the instances, even if the rollout has restarted them.")
           boolean noRestart,
       @Schema(description = "Restart the instances, even if the rollout had no restarts.")
-          boolean restart) {}
+          boolean restart)
+      implements JsonRequest {}
 
   /**
    * The request body for restarting the instances that still run with outdated values, and need a
@@ -114,27 +113,15 @@ public final class Requests {
           String layer,
       @Schema(description = "The last ready instance may be restarted too.") boolean allowDowntime,
       @Schema(description = "How long an instance may take to come back. The default is 300.")
-          double startTimeoutSeconds) {}
-
-  /**
-   * Parses a body as JSON; an absent body counts as an empty object. The content type is ignored,
-   * because curl sends that of a form by default.
-   */
-  static <T> T read(byte[] body, Class<T> type) {
-    byte[] json = body == null || body.length == 0 ? "{}".getBytes(StandardCharsets.UTF_8) : body;
-    try {
-      return JsonBodies.read(new ByteArrayInputStream(json), type, INVALID, "a JSON object");
-    } catch (IOException impossible) {
-      throw new UncheckedIOException(impossible);
-    }
-  }
+          double startTimeoutSeconds)
+      implements JsonRequest {}
 
   static ChangeSet changeSet(Upload upload, List<BatchResource.Change> changes) {
     ChangeSet.Builder set = ChangeSet.newBuilder();
     if (upload != null) {
       String id = nullToEmpty(upload.id);
       if (!id.matches("[0-9a-f]{1,16}") || upload.parts < 1) {
-        throw invalid("The field upload must be the last response of /api/v1/uploads.");
+        throw JsonRequest.invalid("The field upload must be the last response of /api/v1/uploads.");
       }
       set.setUploadId(Long.parseUnsignedLong(id, 16)).setUploadedParts(upload.parts);
     }
@@ -146,12 +133,8 @@ public final class Requests {
 
   static long millis(String field, double seconds) {
     if (seconds < 0 || seconds > SECONDS_MAX) {
-      throw invalid("The field " + field + " must be from 0 to " + SECONDS_MAX + ".");
+      throw JsonRequest.invalid("The field " + field + " must be from 0 to " + SECONDS_MAX + ".");
     }
     return Math.round(seconds * 1000);
-  }
-
-  static Problem invalid(String detail) {
-    return Problem.badRequest(INVALID, detail);
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import static com.google.common.base.Strings.nullToEmpty;
 
@@ -13,9 +13,7 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /**
  * Restarts the instances that need a restart to get the stored values. It changes no configuration.
@@ -38,11 +36,7 @@ public class RestartsResource {
       description =
           "The leader restarts them one at a time, and stops at the first that does not come back."
               + " The response does not wait for that.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = Requests.RestartOptions.class)))
-  public CompletionStage<RequestedRestarts> restart(byte[] body) {
-    Requests.RestartOptions options = Requests.read(body, Requests.RestartOptions.class);
+  public CompletionStage<RequestedRestarts> restart(Requests.RestartOptions options) {
     RolloutRestartRequest request =
         RolloutRestartRequest.newBuilder()
             .setLayer(nullToEmpty(options.layer()))

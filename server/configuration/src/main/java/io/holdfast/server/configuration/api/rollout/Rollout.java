@@ -1,15 +1,16 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import static com.google.common.base.Strings.emptyToNull;
 
 import com.google.protobuf.ByteString;
 import io.holdfast.api.holdfastpb.PropertyEvidence;
+import io.holdfast.api.holdfastpb.RolloutEvent;
 import io.holdfast.api.holdfastpb.RolloutInfo;
 import io.holdfast.api.holdfastpb.RolloutInstance;
-import io.holdfast.server.rest.v1.DeadlineBody;
-import java.time.Instant;
+import io.holdfast.api.holdfastpb.RolloutStage;
+import io.holdfast.server.configuration.api.DeadlineBody;
+import io.holdfast.server.configuration.api.Fields;
 import java.util.List;
-import java.util.Locale;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** A draft or a rollout in a response. Null fields are left out. */
@@ -20,6 +21,15 @@ public record Rollout(
                 "Changes when the draft is replaced, and for an approver when its effect changes.")
         String draftId,
     String target,
+    @Schema(enumeration = {"keys", "shared-layers", "keep", "restore", "restart"}) String kind,
+    @Schema(description = "The rollout that it undoes or keeps, as NAME@ID.") String original,
+    StatusBody status,
+    @Schema(description = "Only after a get: what has happened to it, the oldest first.")
+        List<Event> events,
+    @Schema(description = "Only after a get: what the caller can do with it now.")
+        List<Action> actions,
+    @Schema(description = "Present if it waits for the caller. Not in a listing without review.")
+        Boolean inInbox,
     @Schema(enumeration = {"draft", "running", "paused", "completed", "rolled-back"}) String state,
     String message,
     @Schema(description = "Absent without authentication.") String author,
@@ -79,11 +89,11 @@ public record Rollout(
         Names withoutEvidence,
     @Schema(
             description =
-                "Only after a get: the instances that started with the change and still run, although it was rolled back.")
+                "The instances that started with the change and still run, although it was rolled back.")
         Names stillRunning,
     @Schema(
             description =
-                "Once it has completed: the instances of its layers that get the stored values only when they restart. In a list, an environment's earlier rollouts have only those that wait for their own changes.")
+                "Once it has completed: the instances that get its values only when they restart.")
         Names awaitingRestart,
     @Schema(
             description =
@@ -91,10 +101,45 @@ public record Rollout(
         Boolean restarting,
     @Schema(
             description =
-                "Only after a get, once it has completed: how many instances have not reported yet that they have applied its revision.")
+                "Once it has completed: how many instances have not reported yet that they have applied its revision.")
         Integer unconfirmed,
-    @Schema(description = "Only after a get: the name of the revert that has undone it.")
-        String revertedBy) {
+    @Schema(description = "The name of the revert that has undone it.") String revertedBy) {
+
+  /** Something that has happened to the draft. */
+  @Schema(name = "RolloutEvent")
+  public record Event(
+      @Schema(description = "Such as approved, paused or rolled-back.") String kind,
+      @Schema(description = "Absent if it was automatic, or without authentication.") String user,
+      @Schema(format = "date-time") String at,
+      @Schema(description = "For people, such as: paused by ann.") String text) {
+    static Event of(RolloutEvent one) {
+      return new Event(
+          one.getKind(), emptyToNull(one.getUser()), Fields.time(one.getMillis()), one.getText());
+    }
+  }
+
+  /** A request that would succeed now. */
+  @Schema(name = "RolloutAction")
+  public record Action(
+      @Schema(
+              enumeration = {
+                "approve",
+                "reject",
+                "start",
+                "emergency-start",
+                "pause",
+                "resume",
+                "promote",
+                "emergency-promote",
+                "abort",
+                "restart",
+                "revert",
+                "force-revert",
+                "cancel-deadline",
+                "delete"
+              })
+          String name,
+      @Schema(description = "What to know first.") String note) {}
 
   /** The selected instances that report one state for a changed property. */
   @Schema(name = "RolloutEvidence")
@@ -135,7 +180,10 @@ public record Rollout(
    */
   @Schema(name = "RolloutStage")
   public record Stage(
-      @Schema(description = "Such as 1, 50% or zone=a.") String selector, double bakeSeconds) {}
+      @Schema(description = "Such as 1, 50% or zone=a.") String selector,
+      double bakeSeconds,
+      double bakedSeconds,
+      StatusBody.Label label) {}
 
   /** An instance that reads a changed layer. */
   @Schema(name = "RolloutInstance")
@@ -146,6 +194,7 @@ public record Rollout(
       long revision,
       @Schema(enumeration = {"waiting", "pending", "healthy", "not-ready", "failed", "ineligible"})
           String state,
+      StatusBody.Label label,
       String failure) {}
 
   /**
@@ -166,10 +215,20 @@ public record Rollout(
         info.getName(),
         info.getDraftId(),
         info.getTarget(),
-        nameOf(info.getState()),
+        info.getKind(),
+        emptyToNull(info.getOriginal()),
+        StatusBody.of(info.getStatus()),
+        whole ? info.getEventsList().stream().map(Event::of).toList() : null,
+        whole
+            ? info.getActionsList().stream()
+                .map(one -> new Action(one.getName(), emptyToNull(one.getNote())))
+                .toList()
+            : null,
+        info.getInInbox() ? true : null,
+        Fields.word(info.getState()),
         emptyToNull(info.getMessage()),
         emptyToNull(info.getAuthor()),
-        time(info.getCreatedMillis()),
+        Fields.time(info.getCreatedMillis()),
         info.getKeys(),
         List.copyOf(info.getLayersList()),
         info.getReachedLayersCount() == 0 ? null : List.copyOf(info.getReachedLayersList()),
@@ -180,20 +239,18 @@ public record Rollout(
             ? new Rejection(
                 info.getRejection().getUser(),
                 info.getRejection().getMessage(),
-                time(info.getRejection().getMillis()))
+                Fields.time(info.getRejection().getMillis()))
             : null,
         skip(info),
         info.hasDeadline() ? DeadlineBody.of(info.getDeadline()) : null,
-        info.getStagesList().stream()
-            .map(one -> new Stage(one.getSelector(), one.getBakeMillis() / 1000.0))
-            .toList(),
+        info.getStagesList().stream().map(Rollout::stage).toList(),
         staged ? info.getStage() : null,
-        info.getPhase() == RolloutInfo.Phase.NONE ? null : nameOf(info.getPhase()),
+        info.getPhase() == RolloutInfo.Phase.NONE ? null : Fields.word(info.getPhase()),
         staged ? info.getBakedMillis() / 1000.0 : null,
         staged ? info.getChosen() : null,
         emptyToNull(info.getStartedBy()),
-        time(info.getStartedMillis()),
-        time(info.getEndedMillis()),
+        Fields.time(info.getStartedMillis()),
+        Fields.time(info.getEndedMillis()),
         emptyToNull(info.getReason()),
         whole ? info.getInstancesList().stream().map(Rollout::instance).toList() : null,
         whole ? info.getInstanceCount() : null,
@@ -208,7 +265,15 @@ public record Rollout(
         names(info.getAwaitingRestart()),
         info.getRestarting() ? true : null,
         info.getUnconfirmed() == 0 ? null : info.getUnconfirmed(),
-        info.getRevertedBy().isEmpty() ? null : info.getRevertedBy());
+        emptyToNull(info.getRevertedBy()));
+  }
+
+  private static Stage stage(RolloutStage one) {
+    return new Stage(
+        one.getSelector(),
+        one.getBakeMillis() / 1000.0,
+        one.getBakedMillis() / 1000.0,
+        StatusBody.Label.of(one.getLabel()));
   }
 
   private static Skip skip(RolloutInfo info) {
@@ -236,15 +301,8 @@ public record Rollout(
         one.getApplication(),
         List.copyOf(one.getLabelsList()),
         one.getRevision(),
-        nameOf(one.getState()),
+        Fields.word(one.getState()),
+        StatusBody.Label.of(one.getLabel()),
         emptyToNull(one.getFailure()));
-  }
-
-  private static String nameOf(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  private static String time(long millis) {
-    return millis == 0 ? null : Instant.ofEpochMilli(millis).toString();
   }
 }

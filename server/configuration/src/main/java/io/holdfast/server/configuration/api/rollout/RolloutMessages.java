@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -11,30 +11,39 @@ import io.holdfast.api.holdfastpb.JoinRequest;
 import io.holdfast.api.holdfastpb.JoinResponse;
 import io.holdfast.api.holdfastpb.KeyChange;
 import io.holdfast.api.holdfastpb.KeyDiff;
+import io.holdfast.api.holdfastpb.LastingValuesResponse;
 import io.holdfast.api.holdfastpb.OverlayResponse;
 import io.holdfast.api.holdfastpb.RolloutInfo;
 import io.holdfast.api.holdfastpb.RolloutInstance;
 import io.holdfast.api.holdfastpb.RolloutResponse;
 import io.holdfast.api.holdfastpb.TypedValue;
-import io.holdfast.api.holdfastpb.WaitingLayerList;
+import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.text.Octets;
+import io.holdfast.server.configuration.api.Fields;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Deadline;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Joining;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.machine.Findings;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.change.machine.Names;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.machine.Stage;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.change.usecase.Status;
+import io.holdfast.server.configuration.change.usecase.StatusText;
+import io.holdfast.server.configuration.change.usecase.Uptake;
+import io.holdfast.server.configuration.history.StatusMessages;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Deadline;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Joining;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.Value;
-import io.holdfast.server.rollout.machine.Findings;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.Names;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -90,6 +99,17 @@ final class RolloutMessages {
           .setDetail(one.detail())
           .setInstances(names(one.instances()));
     }
+    for (Event one : status.rollout().events()) {
+      info.addEventsBuilder()
+          .setKind(Fields.word(one.kind()))
+          .setUser(one.user())
+          .setMillis(one.millis())
+          .setText(one.describe());
+    }
+    status
+        .actions()
+        .forEach(
+            (action, note) -> info.addActionsBuilder().setName(Fields.word(action)).setNote(note));
     return RolloutResponse.newBuilder().setHeader(header).setRollout(info).build();
   }
 
@@ -98,18 +118,7 @@ final class RolloutMessages {
    * properties in its findings are only counted, not named.
    */
   static RolloutInfo listed(Status status) {
-    return info(status, status.rollout().findings().onlyCounted()).build();
-  }
-
-  static WaitingLayerList waiting(RolloutUseCases.ListRequest list) {
-    return WaitingLayerList.newBuilder()
-        .setPrefix(list.application().root())
-        .setApplication(list.application().application())
-        .addAllSharedLayers(list.proposal().uses())
-        .setAuthor(list.proposal().author())
-        .setMessage(list.proposal().message())
-        .setCreatedMillis(list.proposal().millis())
-        .setMayApprove(list.mayApprove())
+    return info(status.with(status.rollout().with(status.rollout().findings().onlyCounted())))
         .build();
   }
 
@@ -127,13 +136,13 @@ final class RolloutMessages {
   }
 
   private static RolloutInfo.Builder info(Status status) {
-    return info(status, status.rollout().findings());
-  }
 
-  private static RolloutInfo.Builder info(Status status, Findings findings) {
     Rollout rollout = status.rollout();
     Draft draft = rollout.draft();
-    Run run = rollout.run();
+    Run run = rollout.runAt(System.currentTimeMillis());
+    Findings findings = rollout.findings();
+    Status.Review review = status.review();
+    StatusText text = new StatusText(status);
     RolloutInfo.Builder info =
         RolloutInfo.newBuilder()
             .setName(rollout.title())
@@ -145,76 +154,91 @@ final class RolloutMessages {
             .setKeys(draft.keys())
             .addAllLayers(draft.layers())
             .addAllReachedLayers(draft.reached())
-            .setApprover(draft.approver())
-            .setNeedsApproval(status.needsApproval())
-            .setMayApprove(status.mayApprove())
+            .setKind(Fields.word(draft.purpose().kind()))
+            .setOriginal(draft.purpose().original().reference())
+            .setStatus(StatusMessages.of(status))
+            .setApprover(String.join(", ", review.approvers()))
+            .setNeedsApproval(review.needsApproval())
+            .setMayApprove(review.mayApprove())
+            .setInInbox(review.inInbox())
+            .addAllConflicts(conflicts(review.conflicts()))
             .setState(state(rollout))
             .setStage(run.stage())
-            .setBakedMillis(bakedMillis(rollout))
+            .setBakedMillis(run.bakedMillis())
             .setChosen(run.chosen())
-            .setStartedBy(rollout.start().user())
+            .setStartedBy(rollout.is(Purpose.Kind.RESTORE) ? "" : rollout.start().user())
             .setStartedMillis(rollout.start().millis())
             .setEndedMillis(rollout.hasEnded() ? rollout.updatedMillis() : 0)
-            .setReason(rollout.reason())
-            .setInstanceCount(status.instances().size())
-            .addAllConflicts(conflicts(status.conflicts()))
+            .setReason(rollout.describeReason())
             .setRestart(run.options().restart())
-            .setRequireTried(run.options().requireTried())
-            .setWaitingFor(status.waitingFor());
+            .setRequireTried(run.options().requireTried());
     setIfAny(findings.unread(), info::setUnread);
     setIfAny(findings.withoutEvidence(), info::setWithoutEvidence);
-    addRestarts(status, info);
+    addUptake(status, info);
     rollout
+        .timeline()
         .skippedApproval()
         .ifPresent(
             skip -> info.getApprovalSkippedBuilder().setUser(skip.user()).setReason(skip.reason()));
     if (draft.deadline().exists()) {
-      info.setDeadline(deadline(draft.deadline()));
+      info.setDeadline(deadline(draft.deadline()).setCancelRequestedBy(status.keepRequestedBy()));
     }
-    if (draft.isRejected()) {
-      info.getRejectionBuilder()
-          .setUser(draft.rejection().user())
-          .setMessage(draft.rejection().message())
-          .setMillis(draft.rejection().millis());
-    }
+    rollout
+        .timeline()
+        .rejection()
+        .ifPresent(
+            one ->
+                info.getRejectionBuilder()
+                    .setUser(one.user())
+                    .setMessage(one.detail())
+                    .setMillis(one.millis()));
     if (rollout.state() == Rollout.State.ACTIVE) {
       info.setPhase(RolloutInfo.Phase.valueOf(run.phase().name()));
     }
-    run.stages()
-        .forEach(
-            one ->
-                info.addStagesBuilder()
-                    .setSelector(one.selector())
-                    .setBakeMillis(one.bakeMillis()));
-    status.instances().stream()
-        .sorted(
-            Comparator.comparing((Instance one) -> !status.chosen().contains(one.id()))
-                .thenComparing(Instance::name))
-        .limit(INSTANCES_MAX)
-        .forEach(one -> info.addInstances(instance(status, one)));
+    addStages(run, text, info);
     return info;
   }
 
-  private static void addRestarts(Status status, RolloutInfo.Builder info) {
+  private static void addStages(Run run, StatusText text, RolloutInfo.Builder info) {
+    for (int at = 0; at < run.stages().size(); at++) {
+      Stage stage = run.stages().get(at);
+      info.addStagesBuilder()
+          .setSelector(stage.selector())
+          .setBakeMillis(stage.bakeMillis())
+          .setLabel(StatusMessages.of(text.ofStage(at)))
+          .setBakedMillis(
+              at == run.stage() ? run.bakedMillis() : at < run.stage() ? stage.bakeMillis() : 0);
+    }
+  }
+
+  private static void addUptake(Status status, RolloutInfo.Builder info) {
     Rollout rollout = status.rollout();
-    info.setUnconfirmed(status.unconfirmed());
-    info.setRevertedBy(status.revertedBy());
-    info.setRestarting(rollout.hasEnded() && rollout.isRestarting());
+    Uptake uptake = status.uptake();
+    info.setWaitingFor(uptake.waitingFor())
+        .setInstanceCount(uptake.instances().size())
+        .setUnconfirmed(uptake.unconfirmed())
+        .setRevertedBy(status.revertedBy())
+        .setRestarting(rollout.hasEnded() && rollout.isRestarting());
     setIfAny(
-        status.stillRunning(),
+        uptake.with(Uptake.Gap.RESTART_REQUIRED),
         rollout.state() == Rollout.State.COMPLETED
             ? info::setAwaitingRestart
             : info::setStillRunning);
-    setIfAny(status.restartCandidates(), info::setRestartCandidates);
+    setIfAny(uptake.restartCandidates(), info::setRestartCandidates);
+    uptake.instances().stream()
+        .sorted(
+            Comparator.comparing((Instance one) -> !uptake.chosen().contains(one.id()))
+                .thenComparing(Instance::name))
+        .limit(INSTANCES_MAX)
+        .forEach(one -> info.addInstances(instance(status, one)));
   }
 
   private static DeadlineInfo.Builder deadline(Deadline deadline) {
     return DeadlineInfo.newBuilder()
         .setDurationMillis(deadline.durationMillis())
-        .setState(deadline.state().name().toLowerCase(Locale.ROOT))
+        .setState(Fields.word(deadline.state()))
         .setDueMillis(deadline.dueMillis())
-        .setDetail(deadline.detail())
-        .setCancelRequestedBy(deadline.cancelRequestedBy().name());
+        .setDetail(deadline.detail());
   }
 
   private static RolloutInfo.State state(Rollout rollout) {
@@ -226,30 +250,17 @@ final class RolloutMessages {
     };
   }
 
-  /**
-   * Estimates from wall clocks how much of the stage's bake time has passed. This is only for
-   * display; the leader ends the stage by its monotonic clock.
-   */
-  private static long bakedMillis(Rollout rollout) {
-    Run run = rollout.run();
-    if (state(rollout) != RolloutInfo.State.RUNNING || run.phase() != Run.Phase.BAKING) {
-      return run.bakedMillis();
-    }
-    long since = Math.max(0, System.currentTimeMillis() - rollout.updatedMillis());
-    return Math.min(run.current().bakeMillis(), run.bakedMillis() + since);
-  }
-
   private static RolloutInstance instance(Status status, Instance instance) {
     Optional<Instance.Trial> trial =
         instance
             .trialOf(status.rollout().run())
-            .filter(any -> status.chosen().contains(instance.id()));
+            .filter(any -> status.uptake().chosen().contains(instance.id()));
     RolloutInstance.State state;
     if (trial.isPresent() && !trial.get().failure().isEmpty()) {
       state = RolloutInstance.State.FAILED;
     } else if (trial.isPresent() && !instance.starting()) {
       state = trial.get().ready() ? RolloutInstance.State.HEALTHY : RolloutInstance.State.NOT_READY;
-    } else if (status.chosen().contains(instance.id())) {
+    } else if (status.uptake().chosen().contains(instance.id())) {
       state = RolloutInstance.State.PENDING;
     } else if (!instance.isEligible() || instance.stopping()) {
       state = RolloutInstance.State.INELIGIBLE;
@@ -267,6 +278,7 @@ final class RolloutMessages {
         .addAllLabels(instance.labels())
         .setRevision(instance.revision())
         .setState(state)
+        .setLabel(StatusMessages.of(new StatusText(status).of(instance)))
         .setFailure(trial.map(Instance.Trial::failure).orElse(""))
         .build();
   }
@@ -304,6 +316,19 @@ final class RolloutMessages {
     return response.build();
   }
 
+  static LastingValuesResponse lastingValues(
+      ResponseHeader header, Map<Octets, Optional<StoredValue>> values) {
+    LastingValuesResponse.Builder response = LastingValuesResponse.newBuilder().setHeader(header);
+    values.forEach(
+        (key, lasting) -> {
+          KeyChange.Builder change =
+              response.addChangesBuilder().setKey(ByteString.copyFrom(key.toByteArray()));
+          lasting.ifPresent(
+              one -> change.setModRevision(one.modRevision()).setPut(value(Value.of(one), false)));
+        });
+    return response.build();
+  }
+
   static Joining joining(JoinRequest request) {
     return new Joining(
         request.getApplication(),
@@ -327,11 +352,25 @@ final class RolloutMessages {
     return response.build();
   }
 
+  static ApprovalRule rule(io.holdfast.api.holdfastpb.ApprovalRule given) {
+    return new ApprovalRule(
+        given.getPrefix(),
+        given.getApproverRole(),
+        new ApprovalRule.Policy(
+            given.getApprovers() == 0 ? 1 : given.getApprovers(),
+            Stage.parse(given.getStages(), 0)));
+  }
+
   static ApprovalRulesResponse rules(ResponseHeader header, List<ApprovalRule> rules) {
     ApprovalRulesResponse.Builder response = ApprovalRulesResponse.newBuilder().setHeader(header);
     rules.forEach(
         one ->
-            response.addRulesBuilder().setPrefix(one.prefix()).setApproverRole(one.approverRole()));
+            response
+                .addRulesBuilder()
+                .setPrefix(one.prefix())
+                .setApproverRole(one.approverRole())
+                .setApprovers(one.policy().approvers())
+                .setStages(Stage.format(one.policy().stages())));
     return response.build();
   }
 

@@ -1,6 +1,8 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
-import io.grpc.Context;
+import static io.holdfast.server.configuration.api.Calls.caller;
+import static io.holdfast.server.configuration.api.Calls.requester;
+
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.holdfastpb.ApplyRequest;
 import io.holdfast.api.holdfastpb.ApplyResponse;
@@ -13,6 +15,8 @@ import io.holdfast.api.holdfastpb.DraftDiffResponse;
 import io.holdfast.api.holdfastpb.DraftPlanRequest;
 import io.holdfast.api.holdfastpb.JoinRequest;
 import io.holdfast.api.holdfastpb.JoinResponse;
+import io.holdfast.api.holdfastpb.LastingValuesRequest;
+import io.holdfast.api.holdfastpb.LastingValuesResponse;
 import io.holdfast.api.holdfastpb.OverlayRequest;
 import io.holdfast.api.holdfastpb.OverlayResponse;
 import io.holdfast.api.holdfastpb.PlanResponse;
@@ -29,27 +33,20 @@ import io.holdfast.api.holdfastpb.RolloutStartRequest;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
 import io.holdfast.api.holdfastpb.UploadRequest;
 import io.holdfast.api.holdfastpb.UploadResponse;
-import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.Deadline;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.machine.Stage;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.configuration.change.usecase.Status;
+import io.holdfast.server.configuration.check.PlanMessages;
 import io.holdfast.server.grpc.Answers;
-import io.holdfast.server.grpc.Credential;
-import io.holdfast.server.grpc.PlanMessages;
-import io.holdfast.server.grpc.WriteHeaders;
-import io.holdfast.server.grpc.memory.CallMemory;
-import io.holdfast.server.memory.Reservation;
-import io.holdfast.server.memory.ResponseMemory;
-import io.holdfast.server.rollout.Deadline;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.machine.Stage;
-import io.holdfast.server.rollout.usecase.RolloutUseCases;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
-import io.holdfast.server.undo.Annotation;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Implements the gRPC service {@code holdfastpb.Rollouts}. */
 public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
@@ -57,25 +54,6 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
 
   public RolloutsGrpcService(RolloutUseCases rollouts) {
     this.rollouts = rollouts;
-  }
-
-  private static Caller caller() {
-    return Credential.current().caller();
-  }
-
-  static Requester requester() {
-    Context call = Context.current();
-    // Detect that the client has disconnected. A gRPC call is then cancelled. A call made by the
-    // REST API is never cancelled, so also check whether the memory reserved for its response has
-    // been released.
-    Optional<Reservation> memory = CallMemory.ofResponse().map(ResponseMemory::reservation);
-    return new Requester(
-        caller(),
-        WriteHeaders.exemptions(),
-        () -> call.isCancelled() || memory.filter(Reservation::isClosed).isPresent(),
-        caller(),
-        WriteHeaders.notes(),
-        Annotation.of(WriteHeaders.message()));
   }
 
   private static Name name(RolloutRequest request) {
@@ -120,15 +98,12 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
 
   @Override
   public void cancelDeadline(RolloutRequest request, StreamObserver<RolloutResponse> observer) {
-    Answers.send(
-        observer,
-        () -> rollouts.cancelDeadline(requester(), name(request)),
-        RolloutMessages::response);
+    answer(observer, () -> rollouts.cancelDeadline(requester(), name(request)));
   }
 
   private void create(
       CreateDraftRequest request, boolean temporary, StreamObserver<RolloutResponse> observer) {
-    Answers.send(
+    answer(
         observer,
         () ->
             rollouts.create(
@@ -140,29 +115,23 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
                     request.getReplace(),
                     "",
                     temporary ? Deadline.after(request.getDurationMillis()) : Deadline.NONE),
-                RolloutMessages.changeSet(request.getChanges())),
-        RolloutMessages::response);
+                RolloutMessages.changeSet(request.getChanges())));
   }
 
   @Override
   public void approve(RolloutRequest request, StreamObserver<RolloutResponse> observer) {
-    Answers.send(
-        observer, () -> rollouts.approve(requester(), name(request)), RolloutMessages::response);
+    answer(observer, () -> rollouts.approve(requester(), name(request)));
   }
 
   @Override
   public void reject(RejectRequest request, StreamObserver<RolloutResponse> observer) {
     Name name = new Name(request.getName(), request.getDraftId());
-    Answers.send(
-        observer,
-        () -> rollouts.reject(requester(), name, request.getMessage()),
-        RolloutMessages::response);
+    answer(observer, () -> rollouts.reject(requester(), name, request.getMessage()));
   }
 
   @Override
   public void delete(RolloutRequest request, StreamObserver<RolloutResponse> observer) {
-    Answers.send(
-        observer, () -> rollouts.delete(requester(), name(request)), RolloutMessages::response);
+    answer(observer, () -> rollouts.delete(requester(), name(request)));
   }
 
   @Override
@@ -172,7 +141,7 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
 
   private void start(
       RolloutStartRequest request, Run.Options options, StreamObserver<RolloutResponse> observer) {
-    Answers.send(
+    answer(
         observer,
         () ->
             rollouts.start(
@@ -181,8 +150,7 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
                 new Name(request.getName(), request.getDraftId()),
                 Stage.parse(request.getStages(), request.getBakeMillis()),
                 request.getReportTimeoutMillis(),
-                options),
-        RolloutMessages::response);
+                options));
   }
 
   @Override
@@ -209,24 +177,17 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
 
   @Override
   public void pause(RolloutRequest request, StreamObserver<RolloutResponse> observer) {
-    Answers.send(
-        observer,
-        () -> rollouts.setPaused(requester(), name(request), true),
-        RolloutMessages::response);
+    answer(observer, () -> rollouts.setPaused(requester(), name(request), true));
   }
 
   @Override
   public void resume(RolloutRequest request, StreamObserver<RolloutResponse> observer) {
-    Answers.send(
-        observer,
-        () -> rollouts.setPaused(requester(), name(request), false),
-        RolloutMessages::response);
+    answer(observer, () -> rollouts.setPaused(requester(), name(request), false));
   }
 
   @Override
   public void promote(RolloutRequest request, StreamObserver<RolloutResponse> observer) {
-    Answers.send(
-        observer, () -> rollouts.promote(requester(), name(request)), RolloutMessages::response);
+    answer(observer, () -> rollouts.promote(requester(), name(request)));
   }
 
   @Override
@@ -254,15 +215,14 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
 
   @Override
   public void revert(RolloutRevertRequest request, StreamObserver<RolloutResponse> observer) {
-    Answers.send(
+    answer(
         observer,
         () ->
             rollouts.revert(
                 requester(),
                 request.getName(),
                 request.getForce(),
-                RolloutUseCases.RevertRestarts.of(request.getRestart(), request.getNoRestart())),
-        RolloutMessages::response);
+                RolloutUseCases.RevertRestarts.of(request.getRestart(), request.getNoRestart())));
   }
 
   @Override
@@ -274,38 +234,16 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
   @Override
   public void list(RolloutListRequest request, StreamObserver<RolloutListResponse> observer) {
     Answers.send(
-        observer, () -> list(requester(), request), (header, all) -> all.setHeader(header).build());
-  }
-
-  private CompletionStage<Response<RolloutListResponse.Builder>> list(
-      Requester who, RolloutListRequest request) {
-    String target = request.getTarget();
-    CompletionStage<Response<RolloutListResponse.Builder>> listed =
-        (request.getReaching() && !target.isEmpty()
-                ? rollouts.listReaching(who, target, request.getReview())
-                : rollouts.list(who, target, request.getReview()))
-            .thenApply(
-                done ->
-                    done.map(
-                        all ->
-                            RolloutListResponse.newBuilder()
-                                .addAllRollouts(
-                                    all.stream().map(RolloutMessages::listed).toList())));
-    if (!request.getReview() || !target.isEmpty()) {
-      return listed;
-    }
-    return listed.thenCompose(
-        done ->
-            rollouts
-                .listRequests(who)
-                .thenApply(
-                    lists ->
-                        done.map(
-                            all ->
-                                all.addAllWaitingLists(
-                                    lists.body().stream()
-                                        .map(RolloutMessages::waiting)
-                                        .toList()))));
+        observer,
+        () ->
+            request.getReaching() && !request.getTarget().isEmpty()
+                ? rollouts.listReaching(requester(), request.getTarget(), request.getReview())
+                : rollouts.list(requester(), request.getTarget(), request.getReview()),
+        (header, all) ->
+            RolloutListResponse.newBuilder()
+                .setHeader(header)
+                .addAllRollouts(all.stream().map(RolloutMessages::listed).toList())
+                .build());
   }
 
   @Override
@@ -336,13 +274,20 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
   }
 
   @Override
+  public void lastingValues(
+      LastingValuesRequest request, StreamObserver<LastingValuesResponse> observer) {
+    Answers.send(
+        observer,
+        () -> rollouts.lastingValues(requester(), request.getPrefixesList()),
+        RolloutMessages::lastingValues);
+  }
+
+  @Override
   public void setApprovalRule(
       ApprovalRule request, StreamObserver<ApprovalRulesResponse> observer) {
     Answers.send(
         observer,
-        () ->
-            rollouts.changeRule(
-                caller(), request.getPrefix(), Optional.of(request.getApproverRole())),
+        () -> rollouts.setRule(caller(), RolloutMessages.rule(request)),
         RolloutMessages::rules);
   }
 
@@ -350,14 +295,18 @@ public final class RolloutsGrpcService extends RolloutsGrpc.RolloutsImplBase {
   public void deleteApprovalRule(
       ApprovalRule request, StreamObserver<ApprovalRulesResponse> observer) {
     Answers.send(
-        observer,
-        () -> rollouts.changeRule(caller(), request.getPrefix(), Optional.empty()),
-        RolloutMessages::rules);
+        observer, () -> rollouts.deleteRule(caller(), request.getPrefix()), RolloutMessages::rules);
   }
 
   @Override
   public void listApprovalRules(
       ApprovalRulesRequest request, StreamObserver<ApprovalRulesResponse> observer) {
     Answers.send(observer, () -> rollouts.rules(caller()), RolloutMessages::rules);
+  }
+
+  private static void answer(
+      StreamObserver<RolloutResponse> observer,
+      Supplier<CompletionStage<Response<Status>>> useCase) {
+    Answers.send(observer, useCase, RolloutMessages::response);
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import static com.google.common.base.Strings.nullToEmpty;
 
@@ -16,12 +16,11 @@ import io.holdfast.api.holdfastpb.RolloutResponse;
 import io.holdfast.api.holdfastpb.RolloutRevertRequest;
 import io.holdfast.api.holdfastpb.RolloutStartRequest;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
-import io.holdfast.api.holdfastpb.WaitingLayerList;
+import io.holdfast.server.configuration.api.Plan;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.PercentText;
 import io.holdfast.server.rest.v1.Masks;
-import io.holdfast.server.rest.v1.Plan;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -33,11 +32,9 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Response;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
@@ -52,30 +49,7 @@ public class RolloutsResource {
       @Schema(
               description =
                   "The newest first: 1,000 of each environment of a target, or 1,000 in all.")
-          List<Rollout> rollouts,
-      @Schema(description = "Only with review, and without a target.")
-          List<WaitingList> waitingLists) {}
-
-  /** A proposed change to which shared layers an application uses. It waits for approval. */
-  public record WaitingList(
-      String prefix,
-      String application,
-      List<String> sharedLayers,
-      String author,
-      String message,
-      @Schema(format = "date-time") String createdAt,
-      boolean mayApprove) {
-    static WaitingList of(WaitingLayerList list) {
-      return new WaitingList(
-          list.getPrefix(),
-          list.getApplication(),
-          List.copyOf(list.getSharedLayersList()),
-          list.getAuthor(),
-          list.getMessage(),
-          Instant.ofEpochMilli(list.getCreatedMillis()).toString(),
-          list.getMayApprove());
-    }
-  }
+          List<Rollout> rollouts) {}
 
   @Inject Exchange exchange;
 
@@ -87,7 +61,7 @@ public class RolloutsResource {
           String target,
       @QueryParam("review")
           @DefaultValue("false")
-          @Parameter(description = "Set needsApproval and mayApprove, as for an inbox.")
+          @Parameter(description = "Set needsApproval, mayApprove and inInbox, and find conflicts.")
           boolean review,
       @QueryParam("reaching")
           @DefaultValue("false")
@@ -104,12 +78,7 @@ public class RolloutsResource {
     return exchange
         .call(RolloutsGrpc.getListMethod(), request)
         .thenApply(
-            found ->
-                new Rollouts(
-                    found.getRolloutsList().stream().map(Rollout::of).toList(),
-                    review && request.getTarget().isEmpty()
-                        ? found.getWaitingListsList().stream().map(WaitingList::of).toList()
-                        : null));
+            found -> new Rollouts(found.getRolloutsList().stream().map(Rollout::of).toList()));
   }
 
   @POST
@@ -118,11 +87,7 @@ public class RolloutsResource {
       operationId = "createDraft",
       summary = "Create a draft",
       description = "No instance sees its changes until it is started.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = Requests.NewDraft.class)))
-  public CompletionStage<Rollout> create(byte[] body) {
-    Requests.NewDraft draft = Requests.read(body, Requests.NewDraft.class);
+  public CompletionStage<Rollout> create(Requests.NewDraft draft) {
     Double seconds = draft.durationSeconds();
     return change(
         seconds == null
@@ -232,11 +197,8 @@ public class RolloutsResource {
       operationId = "rejectDraft",
       summary = "Reject another user's draft",
       description = "It cannot start until it is approved or replaced.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = Requests.RejectedDraft.class)))
-  public CompletionStage<Rollout> reject(@PathParam("name") String name, byte[] body) {
-    Requests.RejectedDraft rejected = Requests.read(body, Requests.RejectedDraft.class);
+  public CompletionStage<Rollout> reject(
+      @PathParam("name") String name, Requests.RejectedDraft rejected) {
     return change(
         RolloutsGrpc.getRejectMethod(),
         RejectRequest.newBuilder()
@@ -249,12 +211,14 @@ public class RolloutsResource {
   @POST
   @Path("/{name}/approve")
   @Consumes(ContentTypes.JSON)
-  @Operation(operationId = "approveDraft", summary = "Approve another user's draft")
-  @RequestBody(
-      required = false,
-      content = @Content(schema = @Schema(implementation = Requests.ReviewedDraft.class)))
-  public CompletionStage<Rollout> approve(@PathParam("name") String name, byte[] body) {
-    return change(RolloutsGrpc.getApproveMethod(), reviewed(name, body));
+  @Operation(
+      operationId = "approveDraft",
+      summary = "Approve another user's draft",
+      description = "It needs the draftId that you have reviewed.")
+  @RequestBody(required = false)
+  public CompletionStage<Rollout> approve(
+      @PathParam("name") String name, Requests.ReviewedDraft body) {
+    return change(RolloutsGrpc.getApproveMethod(), named(name, body.draftId()));
   }
 
   @POST
@@ -265,11 +229,10 @@ public class RolloutsResource {
       summary = "Make a temporary change permanent",
       description =
           "Under an approval rule, the first request only asks for that, and one by an approver grants it.")
-  @RequestBody(
-      required = false,
-      content = @Content(schema = @Schema(implementation = Requests.ReviewedDraft.class)))
-  public CompletionStage<Rollout> cancelDeadline(@PathParam("name") String name, byte[] body) {
-    return change(RolloutsGrpc.getCancelDeadlineMethod(), reviewed(name, body));
+  @RequestBody(required = false)
+  public CompletionStage<Rollout> cancelDeadline(
+      @PathParam("name") String name, Requests.ReviewedDraft body) {
+    return change(RolloutsGrpc.getCancelDeadlineMethod(), named(name, body.draftId()));
   }
 
   @POST
@@ -279,11 +242,8 @@ public class RolloutsResource {
       operationId = "startRollout",
       summary = "Publish a draft, at once or in stages",
       description = "The response does not wait for the stages.")
-  @RequestBody(
-      required = false,
-      content = @Content(schema = @Schema(implementation = Requests.RolloutPlan.class)))
-  public CompletionStage<Rollout> start(@PathParam("name") String name, byte[] body) {
-    Requests.RolloutPlan plan = Requests.read(body, Requests.RolloutPlan.class);
+  @RequestBody(required = false)
+  public CompletionStage<Rollout> start(@PathParam("name") String name, Requests.RolloutPlan plan) {
     RolloutStartRequest start =
         RolloutStartRequest.newBuilder()
             .setName(name)
@@ -315,22 +275,20 @@ public class RolloutsResource {
   @Path("/{name}/pause")
   @Consumes(ContentTypes.JSON)
   @Operation(operationId = "pauseRollout", summary = "Stop the bake time and further stages")
-  @RequestBody(
-      required = false,
-      content = @Content(schema = @Schema(implementation = Requests.ReviewedDraft.class)))
-  public CompletionStage<Rollout> pause(@PathParam("name") String name, byte[] body) {
-    return change(RolloutsGrpc.getPauseMethod(), reviewed(name, body));
+  @RequestBody(required = false)
+  public CompletionStage<Rollout> pause(
+      @PathParam("name") String name, Requests.ReviewedDraft body) {
+    return change(RolloutsGrpc.getPauseMethod(), named(name, body.draftId()));
   }
 
   @POST
   @Path("/{name}/resume")
   @Consumes(ContentTypes.JSON)
   @Operation(operationId = "resumeRollout", summary = "Continue a paused rollout")
-  @RequestBody(
-      required = false,
-      content = @Content(schema = @Schema(implementation = Requests.ReviewedDraft.class)))
-  public CompletionStage<Rollout> resume(@PathParam("name") String name, byte[] body) {
-    return change(RolloutsGrpc.getResumeMethod(), reviewed(name, body));
+  @RequestBody(required = false)
+  public CompletionStage<Rollout> resume(
+      @PathParam("name") String name, Requests.ReviewedDraft body) {
+    return change(RolloutsGrpc.getResumeMethod(), named(name, body.draftId()));
   }
 
   @POST
@@ -339,11 +297,10 @@ public class RolloutsResource {
   @Operation(
       operationId = "promoteRollout",
       summary = "Write the changes now, skipping the remaining stages")
-  @RequestBody(
-      required = false,
-      content = @Content(schema = @Schema(implementation = Requests.ReviewedDraft.class)))
-  public CompletionStage<Rollout> promote(@PathParam("name") String name, byte[] body) {
-    return change(RolloutsGrpc.getPromoteMethod(), reviewed(name, body));
+  @RequestBody(required = false)
+  public CompletionStage<Rollout> promote(
+      @PathParam("name") String name, Requests.ReviewedDraft body) {
+    return change(RolloutsGrpc.getPromoteMethod(), named(name, body.draftId()));
   }
 
   @POST
@@ -352,11 +309,10 @@ public class RolloutsResource {
   @Operation(
       operationId = "abortRollout",
       summary = "Return the selected instances to the stored values")
-  @RequestBody(
-      required = false,
-      content = @Content(schema = @Schema(implementation = Requests.AbortOptions.class)))
-  public CompletionStage<Rollout> abort(@PathParam("name") String name, byte[] body) {
-    String reason = nullToEmpty(Requests.read(body, Requests.AbortOptions.class).reason());
+  @RequestBody(required = false)
+  public CompletionStage<Rollout> abort(
+      @PathParam("name") String name, Requests.AbortOptions body) {
+    String reason = nullToEmpty(body.reason());
     return change(
         RolloutsGrpc.getAbortMethod(),
         RolloutAbortRequest.newBuilder().setName(name).setReason(reason).build());
@@ -370,11 +326,9 @@ public class RolloutsResource {
       summary = "Undo a completed rollout",
       description =
           "Returns a new draft, which is published at once unless it needs approval. If the rollout had restarts, the leader then restarts the instances again.")
-  @RequestBody(
-      required = false,
-      content = @Content(schema = @Schema(implementation = Requests.RevertOptions.class)))
-  public CompletionStage<Rollout> revert(@PathParam("name") String name, byte[] body) {
-    Requests.RevertOptions options = Requests.read(body, Requests.RevertOptions.class);
+  @RequestBody(required = false)
+  public CompletionStage<Rollout> revert(
+      @PathParam("name") String name, Requests.RevertOptions options) {
     return change(
         RolloutsGrpc.getRevertMethod(),
         RolloutRevertRequest.newBuilder()
@@ -388,10 +342,6 @@ public class RolloutsResource {
   private <Q> CompletionStage<Rollout> change(
       MethodDescriptor<Q, RolloutResponse> method, Q request) {
     return exchange.call(method, request).thenApply(done -> Rollout.of(done.getRollout()));
-  }
-
-  private static RolloutRequest reviewed(String name, byte[] body) {
-    return named(name, Requests.read(body, Requests.ReviewedDraft.class).draftId());
   }
 
   private static RolloutRequest named(String name, String draftId) {

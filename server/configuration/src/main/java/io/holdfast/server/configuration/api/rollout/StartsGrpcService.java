@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
@@ -8,11 +8,11 @@ import io.holdfast.api.holdfastpb.StartReportResponse;
 import io.holdfast.api.holdfastpb.StartsGrpc;
 import io.holdfast.formats.saved.StartRecord;
 import io.holdfast.formats.saved.StartValues;
-import io.holdfast.server.error.EtcdError;
-import io.holdfast.server.error.StoreException;
+import io.holdfast.server.configuration.api.Calls;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.StartScope;
+import io.holdfast.server.configuration.change.usecase.StartUseCases;
 import io.holdfast.server.grpc.Answers;
-import io.holdfast.server.rollout.StartScope;
-import io.holdfast.server.rollout.usecase.StartUseCases;
 import io.holdfast.server.service.Response;
 import java.util.concurrent.CompletionStage;
 
@@ -45,7 +45,7 @@ public final class StartsGrpcService extends StartsGrpc.StartsImplBase {
             request.getSharedLayersList());
     StartUseCases.Attempt attempt =
         new StartUseCases.Attempt(
-            RolloutsGrpcService.requester(),
+            Calls.requester(),
             scope,
             request.getVersion(),
             request.getAttempt(),
@@ -58,9 +58,7 @@ public final class StartsGrpcService extends StartsGrpc.StartsImplBase {
       case ENDED -> starts.ended(attempt);
       case CONFIRM -> starts.confirm(attempt, request.getRevision(), true);
       case SUPERSEDE -> starts.confirm(attempt, request.getRevision(), false);
-      case UNRECOGNIZED ->
-          throw new StoreException(
-              EtcdError.INVALID_ROLLOUT, "unknown step of a start; upgrade this member");
+      case UNRECOGNIZED -> throw Change.invalid("unknown step of a start; upgrade this member");
     };
   }
 

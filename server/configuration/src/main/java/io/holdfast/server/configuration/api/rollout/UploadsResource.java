@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;
 
 import io.holdfast.api.holdfastpb.ChangeSet;
 import io.holdfast.api.holdfastpb.RolloutsGrpc;
@@ -12,9 +12,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.media.Content;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.eclipse.microprofile.openapi.annotations.parameters.RequestBody;
 
 /** Receives a set of changes that is too large for one request, as a series of requests. */
 @Path("/uploads")
@@ -29,11 +26,7 @@ public class UploadsResource {
       summary = "Upload a part of the changes for /api/v1/apply or a draft",
       description =
           "Pass the response as upload with the next part. Parts expire after five minutes.")
-  @RequestBody(
-      required = true,
-      content = @Content(schema = @Schema(implementation = Requests.ChangeList.class)))
-  public CompletionStage<Requests.Upload> upload(byte[] body) {
-    Requests.ChangeList part = Requests.read(body, Requests.ChangeList.class);
+  public CompletionStage<Requests.Upload> upload(Requests.ChangeList part) {
     ChangeSet set = Requests.changeSet(part.upload(), part.changes());
     UploadRequest request =
         UploadRequest.newBuilder()

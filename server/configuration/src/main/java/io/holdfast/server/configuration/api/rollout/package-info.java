@@ -2,4 +2,4 @@
  * The gRPC service and the REST resources for drafts, rollouts, approval rules and large changes,
  * on the request's event loop.
  */
-package io.holdfast.server.rollout.api;
+package io.holdfast.server.configuration.api.rollout;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.api;
+package io.holdfast.server.configuration.api.schema;
 
 import io.holdfast.api.holdfastpb.EffectiveProperty;
 import io.holdfast.formats.flags.FlagControls;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.api;
+package io.holdfast.server.configuration.api.schema;
 
 import static com.google.common.base.Strings.emptyToNull;
 

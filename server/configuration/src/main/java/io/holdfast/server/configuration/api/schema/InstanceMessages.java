@@ -1,9 +1,9 @@
-package io.holdfast.server.schema.api;
+package io.holdfast.server.configuration.api.schema;
 
 import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.holdfastpb.InstancesResponse;
 import io.holdfast.api.holdfastpb.RunningInstance;
-import io.holdfast.server.schema.instance.InstanceTable;
+import io.holdfast.server.configuration.check.instance.InstanceTable;
 
 /**
  * Converts between the list of running application instances, with the state of their properties,
@@ -43,8 +43,7 @@ final class InstanceMessages {
             .addAllRestartRequired(one.restartRequired())
             .addAllStartFallback(one.startFallback())
             .addAllOverridden(one.overridden())
-            .setSelected(one.selected())
-            .setLayersProblem(one.layersProblem());
+            .setSelected(one.selected());
     one.rejected()
         .forEach(
             rejection ->

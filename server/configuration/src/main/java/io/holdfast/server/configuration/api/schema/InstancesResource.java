@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.api;
+package io.holdfast.server.configuration.api.schema;
 
 import static com.google.common.base.Strings.emptyToNull;
 import static com.google.common.base.Strings.nullToEmpty;
@@ -48,7 +48,6 @@ public class InstancesResource {
                 "last-good-start",
                 "rejected",
                 "restart-required",
-                "other-layers",
                 "behind",
                 "unknown",
                 "current"
@@ -59,11 +58,7 @@ public class InstancesResource {
       List<String> startFallback,
       @Schema(description = "Up to 20 properties that another source overrides.")
           List<String> overridden,
-      @Schema(description = "Whether it reads exactly the requested layers.") boolean selected,
-      @Schema(
-              description =
-                  "Cause and remedy, if it reads other shared layers than its application uses.")
-          String layersProblem) {}
+      @Schema(description = "Whether it reads exactly the requested layers.") boolean selected) {}
 
   /** A bean, field or other component that has rejected new values and kept its previous ones. */
   public record RejectedTarget(String target, String reason) {}
@@ -86,7 +81,8 @@ public class InstancesResource {
           String state,
       @Schema(description = "The source or the code that causes the state, or the reason.")
           String detail,
-      @Schema(description = "An index into sets.") int set) {}
+      @Schema(description = "An index into sets. The set is empty for an earlier rejection.")
+          int set) {}
 
   @Inject Exchange exchange;
 
@@ -151,7 +147,6 @@ public class InstancesResource {
         List.copyOf(one.getRestartRequiredList()),
         List.copyOf(one.getStartFallbackList()),
         List.copyOf(one.getOverriddenList()),
-        one.getSelected(),
-        emptyToNull(one.getLayersProblem()));
+        one.getSelected());
   }
 }

@@ -1,11 +1,10 @@
-package io.holdfast.server.schema.api;
+package io.holdfast.server.configuration.api.schema;
 
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.member.replica.ClientWork;
+import io.holdfast.server.configuration.api.ResourceServices;
+import io.holdfast.server.configuration.check.LayerList;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.identity.Identities;
-import io.holdfast.server.schema.LayerList;
-import io.holdfast.server.service.Extensions;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.validation.constraints.Max;
@@ -25,6 +24,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 @RequestScoped
 public class LayersResource {
   @Inject Exchange exchange;
+  @Inject ResourceServices services;
 
   @GET
   @Operation(
@@ -53,21 +53,20 @@ public class LayersResource {
           @Max(2000)
           @Parameter(description = "Maximum number of layers per page.")
           int limit) {
-    Extensions extensions = exchange.useCases().extensions();
     return exchange
         .asUser()
         .thenCompose(
             status -> {
               Caller caller = Identities.callerOf(exchange.identity());
               return exchange.here(
-                  extensions
-                      .get(ClientWork.class)
+                  services
+                      .work()
                       .run(
                           caller,
                           () -> false,
                           store ->
-                              extensions
-                                  .get(LayerList.Source.class)
+                              services
+                                  .layers()
                                   .open(store, caller)
                                   .page(
                                       Optional.ofNullable(prefix),

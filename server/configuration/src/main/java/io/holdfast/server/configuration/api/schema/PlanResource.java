@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.api;
+package io.holdfast.server.configuration.api.schema;
 
 import static com.google.common.base.Strings.nullToEmpty;
 
@@ -6,11 +6,11 @@ import io.holdfast.api.holdfastpb.PlanOptions;
 import io.holdfast.api.holdfastpb.PlanRequest;
 import io.holdfast.api.holdfastpb.PlanStep;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
+import io.holdfast.server.configuration.api.Plan;
 import io.holdfast.server.input.CommaList;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.v1.BatchResource;
-import io.holdfast.server.rest.v1.Plan;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;

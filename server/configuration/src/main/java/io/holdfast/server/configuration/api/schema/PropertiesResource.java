@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.api;
+package io.holdfast.server.configuration.api.schema;
 
 import static com.google.common.base.Strings.emptyToNull;
 
@@ -10,16 +10,23 @@ import io.holdfast.api.holdfastpb.PropertiesResponse;
 import io.holdfast.api.holdfastpb.PropertySource;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.exporting.ValuesFile;
+import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.text.ShortList;
+import io.holdfast.server.configuration.api.DeadlineBody;
+import io.holdfast.server.configuration.api.EncodedBody;
+import io.holdfast.server.configuration.api.Fields;
+import io.holdfast.server.configuration.api.ResourceServices;
+import io.holdfast.server.configuration.api.ResponseCache;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.grpc.NoteHeader;
 import io.holdfast.server.input.CommaList;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.property.PropertyUpdate;
 import io.holdfast.server.rest.http.ContentTypes;
 import io.holdfast.server.rest.http.Exchange;
-import io.holdfast.server.rest.http.Payload;
+import io.holdfast.server.rest.http.JsonBodies;
 import io.holdfast.server.rest.http.Problem;
-import io.holdfast.server.rest.v1.DeadlineBody;
-import io.holdfast.server.rest.v1.PropertyUpdate;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DefaultValue;
@@ -33,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.openapi.annotations.Operation;
@@ -72,6 +80,8 @@ public class PropertiesResource {
       @Schema(description = "The name of its key after a layer.") String path,
       @Schema(description = "Equal for the elements of a list, which are copied together.")
           String group,
+      @Schema(description = "Equal for the spellings of a name, such as max-size and maxSize.")
+          String identity,
       boolean secret,
       @Schema(description = "Absent if no key sets it, or if it is a masked secret.") String value,
       Source source,
@@ -80,7 +90,11 @@ public class PropertiesResource {
       @Schema(description = "Whether there is a schema that does not have this name.")
           boolean unknown,
       @Schema(description = "The nearest known name.") String suggestion,
-      @Schema(description = "Why the application would reject it.") String problem) {}
+      @Schema(description = "Why the application would reject it.") String problem,
+      @Schema(
+              description =
+                  "Whether it is a framework's setting that no key sets. These come last.")
+          boolean unsetSetting) {}
 
   /** A key that gives a property a value. */
   public record Source(
@@ -90,7 +104,9 @@ public class PropertiesResource {
       boolean inDocument,
       String value,
       @Schema(description = "Whether a key of the same rank hides it by being more recent.")
-          boolean tied) {}
+          boolean tied,
+      @Schema(description = "Whether the value only looks like a reference or an expression.")
+          boolean literal) {}
 
   /** A property's declaration in the application's schema. */
   public record Declaration(
@@ -109,6 +125,7 @@ public class PropertiesResource {
   public record Limit(String rule, String limit) {}
 
   @Inject Exchange exchange;
+  @Inject ResourceServices services;
 
   @GET
   @Operation(operationId = "getProperties", summary = "Get an application's effective properties")
@@ -121,6 +138,7 @@ public class PropertiesResource {
             schema = @Schema(implementation = EffectiveProperties.class)),
         @Content(mediaType = "text/plain")
       })
+  @APIResponse(responseCode = "304", description = "The ETag matches If-None-Match.")
   public CompletionStage<Response> get(
       @QueryParam("application") @Parameter(required = true) String application,
       @QueryParam("profile")
@@ -138,6 +156,10 @@ public class PropertiesResource {
           @DefaultValue("false")
           @Parameter(description = "Include the values of secrets.")
           boolean reveal,
+      @QueryParam("noSecrets")
+          @DefaultValue("false")
+          @Parameter(description = "With format, return a file without the secrets.")
+          boolean noSecrets,
       @QueryParam("maskEncrypted")
           @DefaultValue("false")
           @Parameter(description = "Count the values that are encrypted at rest as secrets too.")
@@ -154,9 +176,7 @@ public class PropertiesResource {
       @QueryParam("envPrefix")
           @Parameter(description = "What the variables of the env format start with.")
           String envPrefix) {
-    if (application == null) {
-      throw Problem.invalidParameter("application", "is required");
-    }
+    Fields.required("application", application);
     Optional<ValuesFile.Format> file = Optional.ofNullable(format).map(PropertiesResource::format);
     PropertiesRequest request =
         PropertiesRequest.newBuilder()
@@ -168,23 +188,45 @@ public class PropertiesResource {
             .setMaskEncrypted(maskEncrypted || file.isPresent())
             .setDialect(Objects.requireNonNullElse(dialect, ""))
             .build();
+    String variables = Objects.requireNonNullElse(envPrefix, "");
+    Function<PropertiesResponse, CompletionStage<EncodedBody>> encoding =
+        found ->
+            file.isEmpty()
+                ? flagsIn(found, reveal).thenApply(flags -> json(of(found, reveal, flags)))
+                : exchange.work(
+                    found.getSerializedSize(),
+                    () ->
+                        file(
+                            ValuesFile.of(values(found, request), file.get(), variables),
+                            file.get(),
+                            noSecrets));
+    List<?> key =
+        List.of("properties", request, file, variables, noSecrets, exchange.credentialsDigest());
+    return services.responses().serve(exchange, key, () -> build(request, encoding));
+  }
+
+  private CompletionStage<ResponseCache.Built> build(
+      PropertiesRequest request,
+      Function<PropertiesResponse, CompletionStage<EncodedBody>> encoding) {
+    ApplicationKeys place = new ApplicationKeys(request.getPrefix(), request.getApplication());
+    // What is masked also depends on the schemas and references of other applications.
+    Optional<ResponseCache.Inputs> inputs =
+        services.responses().wholeState(KeyRange.prefix(place.target()));
     return exchange
-        .takeTurn()
-        .thenCompose(turn -> exchange.call(SchemasGrpc.getPropertiesMethod(), request))
+        .call(SchemasGrpc.getPropertiesMethod(), request)
         .thenCompose(
             found ->
-                file.isEmpty()
-                    ? flagsIn(found, reveal)
-                        .thenApply(flags -> Response.ok(of(found, reveal, flags)).build())
-                    : exchange
-                        .work(
-                            found.getSerializedSize(),
-                            () ->
-                                ValuesFile.of(
-                                    values(found, request),
-                                    file.get(),
-                                    Objects.requireNonNullElse(envPrefix, "")))
-                        .thenApply(written -> response(written, file.get())));
+                encoding
+                    .apply(found)
+                    .thenApply(
+                        body ->
+                            new ResponseCache.Built(
+                                body, found.getHeader().getRevision(), inputs)));
+  }
+
+  private static EncodedBody json(EffectiveProperties properties) {
+    return EncodedBody.ofJson(
+        ContentTypes.JSON, JsonBodies.text(properties).toUtf8(), "{\"revision\":");
   }
 
   private CompletionStage<List<FeatureFlag>> flagsIn(PropertiesResponse found, boolean reveal) {
@@ -223,15 +265,25 @@ public class PropertiesResource {
                         .filter(any -> request.getReveal() || !one.getSecret())));
   }
 
-  private static Response response(ValuesFile file, ValuesFile.Format format) {
+  private static EncodedBody file(ValuesFile file, ValuesFile.Format format, boolean noSecrets) {
+    if (!noSecrets && !file.secrets().isEmpty()) {
+      throw Problem.badRequest(
+          "has-secrets",
+          "The file would contain secrets: "
+              + ShortList.of(file.secrets(), NOTES_MAX)
+              + ". Add reveal=true to include them, or noSecrets=true to leave them out.");
+    }
+    if (!file.unfit().isEmpty()) {
+      throw Problem.invalidParameter("format", "cannot hold all values: " + file.unfit().get(0));
+    }
     String type =
         format == ValuesFile.Format.json ? ContentTypes.JSON : "text/plain; charset=utf-8";
-    Response.ResponseBuilder response = Response.ok(Payload.text(type, file.text()));
-    file.notes().stream()
-        .limit(NOTES_MAX)
-        .map(note -> NoteHeader.encode(note, NOTE_CHARS_MAX))
-        .forEach(note -> response.header(NoteHeader.NAME, note));
-    return response.build();
+    List<String> notes =
+        file.notes().stream()
+            .limit(NOTES_MAX)
+            .map(note -> NoteHeader.encode(note, NOTE_CHARS_MAX))
+            .toList();
+    return EncodedBody.ofFile(type, file.text(), notes);
   }
 
   private static EffectiveProperties of(
@@ -242,21 +294,20 @@ public class PropertiesResource {
         List.copyOf(found.getUnreadableLayersList()),
         List.copyOf(found.getVersionsList()),
         found.getMode(),
-        found.getPropertiesList().stream()
-            .map(one -> of(one, PropertyUpdate.groupOf(one.getName(), found), reveal))
-            .toList(),
+        found.getPropertiesList().stream().map(one -> of(one, found, reveal)).toList(),
         List.copyOf(found.getUncheckedList()),
         emptyToNull(found.getDialect()),
         found.getDeadlinesList().stream().map(DeadlineBody::of).toList(),
         flags.isEmpty() ? null : flags);
   }
 
-  private static Property of(EffectiveProperty property, String group, boolean reveal) {
+  private static Property of(EffectiveProperty property, PropertiesResponse table, boolean reveal) {
     boolean shown = reveal || !property.getSecret();
     return new Property(
         property.getName(),
         property.getPath(),
-        group,
+        PropertyUpdate.groupOf(property.getName(), table),
+        Dialect.named(table.getDialect()).orElse(Dialect.SMALLRYE).visible(property.getName()),
         property.getSecret(),
         shown && property.hasSource() ? property.getSource().getValue() : null,
         property.hasSource() ? of(property.getSource(), false) : null,
@@ -264,7 +315,8 @@ public class PropertiesResource {
         property.hasDeclared() ? of(property.getDeclared()) : null,
         property.getUnknown(),
         emptyToNull(property.getSuggestion()),
-        emptyToNull(property.getProblem()));
+        emptyToNull(property.getProblem()),
+        property.getUnsetSetting());
   }
 
   private static Source of(PropertySource source, boolean withValue) {
@@ -274,7 +326,8 @@ public class PropertiesResource {
         source.getModRevision(),
         source.getInDocument(),
         withValue ? source.getValue() : null,
-        source.getTied());
+        source.getTied(),
+        source.getLiteral());
   }
 
   private static Declaration of(DeclaredProperty declared) {

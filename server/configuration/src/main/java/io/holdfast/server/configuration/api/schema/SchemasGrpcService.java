@@ -1,8 +1,10 @@
-package io.holdfast.server.schema.api;
+package io.holdfast.server.configuration.api.schema;
+
+import static io.holdfast.server.configuration.api.Calls.caller;
+import static io.holdfast.server.configuration.api.Calls.invalid;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.holdfast.api.etcdserverpb.ResponseHeader;
 import io.holdfast.api.etcdserverpb.TxnRequest;
@@ -36,38 +38,37 @@ import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.api.holdfastpb.TypedValue;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.KnownDialect;
-import io.holdfast.formats.keys.ProfileLayers;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.formats.layers.ProfileLayers;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
-import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.check.Mode;
+import io.holdfast.server.configuration.check.PendingRestores;
+import io.holdfast.server.configuration.check.PlanMessages;
+import io.holdfast.server.configuration.check.SchemaFile;
+import io.holdfast.server.configuration.check.StoredSchema;
+import io.holdfast.server.configuration.check.application.PropertyTable;
+import io.holdfast.server.configuration.check.application.TemporaryProperties;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.check.usecase.SchemaUseCases;
+import io.holdfast.server.configuration.check.usecase.SchemaUseCases.Verdict;
+import io.holdfast.server.configuration.model.PendingRestore;
 import io.holdfast.server.grpc.Answers;
-import io.holdfast.server.grpc.Credential;
-import io.holdfast.server.grpc.Failures;
-import io.holdfast.server.grpc.PlanMessages;
 import io.holdfast.server.grpc.Requests;
 import io.holdfast.server.grpc.memory.CallMemory;
-import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.schema.Mode;
-import io.holdfast.server.schema.SchemaFile;
-import io.holdfast.server.schema.StoredSchema;
-import io.holdfast.server.schema.application.PropertyTable;
-import io.holdfast.server.schema.application.TemporaryProperties;
-import io.holdfast.server.schema.rule.Finding;
-import io.holdfast.server.schema.usecase.SchemaUseCases;
-import io.holdfast.server.schema.usecase.SchemaUseCases.Verdict;
+import io.holdfast.server.service.Response;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletionStage;
 
 /** Implements the gRPC service {@code holdfastpb.Schemas}. */
 public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
@@ -76,23 +77,15 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   private static final int DIALECTS_MAX = 1_000;
 
   private final SchemaUseCases schemas;
-  private final Supplier<DraftService> drafts;
+  private final PendingRestores restores;
 
-  public SchemasGrpcService(SchemaUseCases schemas, Supplier<DraftService> drafts) {
-    this.drafts = drafts;
+  public SchemasGrpcService(SchemaUseCases schemas, PendingRestores restores) {
+    this.restores = restores;
     this.schemas = schemas;
   }
 
   private SchemaUseCases schemas() {
     return CallMemory.ofResponse().map(schemas::within).orElse(schemas);
-  }
-
-  private static Caller caller() {
-    return Credential.current().caller();
-  }
-
-  private static RuntimeException invalid(String problem) {
-    return Failures.withoutTrace(Status.INVALID_ARGUMENT.withDescription("holdfast: " + problem));
   }
 
   @Override
@@ -352,36 +345,43 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
   public void properties(PropertiesRequest request, StreamObserver<PropertiesResponse> observer) {
     Answers.send(
         observer,
-        () ->
-            schemas()
-                .properties(
-                    caller(),
-                    place(request),
-                    reversed(request.getProfilesList()),
-                    PlanMessages.dialect(request.getDialect()),
-                    request.getMaskEncrypted(),
-                    request.getExpand(),
-                    drafts.get()),
-        (header, read) -> {
-          PropertyTable found = read.table();
-          return PropertiesResponse.newBuilder()
-              .setHeader(header)
-              .addAllDeadlines(read.temporary().stream().map(SchemasGrpcService::deadline).toList())
-              .addAllLayers(found.layers())
-              .addAllUnreadableLayers(found.unreadableLayers())
-              .addAllVersions(found.versions())
-              .addAllUnchecked(found.unchecked())
-              .setDialect(found.dialect().map(Dialect::toString).orElse(""))
-              .setMode(found.mode())
-              .setExpanded(request.getExpand())
-              .addAllProperties(
-                  found.rows().stream().map(row -> property(row, request.getReveal())).toList())
-              .build();
-        });
+        () -> propertiesOf(request),
+        (header, response) -> response.setHeader(header).build());
+  }
+
+  /** Reads an application's effective properties for the caller of the current gRPC call. */
+  public CompletionStage<Response<PropertiesResponse.Builder>> propertiesOf(
+      PropertiesRequest request) {
+    return schemas()
+        .properties(
+            caller(),
+            place(request),
+            reversed(request.getProfilesList()),
+            PlanMessages.dialect(request.getDialect()),
+            request.getMaskEncrypted(),
+            request.getExpand(),
+            request.getLasting(),
+            restores)
+        .thenApply(done -> done.map(read -> response(request, read.table(), read.temporary())));
+  }
+
+  private static PropertiesResponse.Builder response(
+      PropertiesRequest request, PropertyTable found, List<TemporaryProperties> temporary) {
+    return PropertiesResponse.newBuilder()
+        .addAllDeadlines(temporary.stream().map(SchemasGrpcService::deadline).toList())
+        .addAllLayers(found.layers())
+        .addAllUnreadableLayers(found.unreadableLayers())
+        .addAllVersions(found.versions())
+        .addAllUnchecked(found.unchecked())
+        .setDialect(found.dialect().map(Dialect::toString).orElse(""))
+        .setMode(found.mode())
+        .setExpanded(request.getExpand())
+        .addAllProperties(
+            found.rows().stream().map(row -> property(row, request.getReveal())).toList());
   }
 
   private static DeadlineInfo deadline(TemporaryProperties temporary) {
-    DraftService.PendingRestore restore = temporary.restore();
+    PendingRestore restore = temporary.restore();
     return DeadlineInfo.newBuilder()
         .setDurationMillis(restore.durationMillis())
         .setState(restore.failing() ? "failing" : "pending")
@@ -407,6 +407,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
             .setPath(row.path())
             .setSecret(row.secret())
             .setUnknown(row.unknown())
+            .setUnsetSetting(row.unsetSetting())
             .setSuggestion(row.suggestion().orElse(""))
             .setProblem(row.problem().orElse(""));
     row.source().ifPresent(source -> property.setSource(source(source, shown)));
@@ -422,6 +423,7 @@ public final class SchemasGrpcService extends SchemasGrpc.SchemasImplBase {
         .setModRevision(source.modRevision())
         .setInDocument(source.inDocument())
         .setTied(source.tied())
+        .setLiteral(shown && source.literal())
         .setValue(shown ? source.value() : "")
         .build();
   }

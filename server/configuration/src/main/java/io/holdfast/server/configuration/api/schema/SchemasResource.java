@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.api;
+package io.holdfast.server.configuration.api.schema;
 
 import static com.google.common.base.Strings.emptyToNull;
 import static com.google.common.base.Strings.nullToEmpty;
@@ -17,8 +17,9 @@ import io.holdfast.api.holdfastpb.SchemaSetRequest;
 import io.holdfast.api.holdfastpb.SchemaVersionRequest;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.formats.text.FileText;
+import io.holdfast.server.configuration.api.Fields;
+import io.holdfast.server.configuration.api.ResourceServices;
 import io.holdfast.server.input.CommaList;
-import io.holdfast.server.member.replica.Masking;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.rest.http.Exchange;
 import io.holdfast.server.rest.http.Problem;
@@ -97,6 +98,7 @@ public class SchemasResource {
   public record SchemaDeletion(long revision, boolean deleted) {}
 
   @Inject Exchange exchange;
+  @Inject ResourceServices services;
 
   @GET
   @Operation(operationId = "listSchemas", summary = "List schemas, or get those of one target")
@@ -132,11 +134,7 @@ public class SchemasResource {
                 new MarkedSecrets(
                     names,
                     status.getRangesList().stream().map(SchemasResource::prefix).toList(),
-                    exchange
-                        .useCases()
-                        .extensions()
-                        .get(Masking.class)
-                        .unmaskedFor(Identities.callerOf(exchange.identity()))));
+                    services.masking().unmaskedFor(Identities.callerOf(exchange.identity()))));
   }
 
   /**
@@ -201,7 +199,7 @@ public class SchemasResource {
       byte[] document) {
     SchemaSetRequest request =
         SchemaSetRequest.newBuilder()
-            .setTarget(required(target))
+            .setTarget(Fields.nonEmpty("target", target))
             .setMode(nullToEmpty(mode))
             .setDocument(document == null ? ByteString.EMPTY : ByteString.copyFrom(document))
             .build();
@@ -256,7 +254,7 @@ public class SchemasResource {
   private static SchemaVersionRequest.Builder version(
       String target, String profiles, String environment, byte[] document) {
     return SchemaVersionRequest.newBuilder()
-        .setTarget(required(target))
+        .setTarget(Fields.nonEmpty("target", target))
         .addAllProfiles(CommaList.of(nullToEmpty(profiles)))
         .addAllEnvironment(CommaList.of(nullToEmpty(environment)))
         .setDocument(document == null ? ByteString.EMPTY : ByteString.copyFrom(document));
@@ -268,19 +266,15 @@ public class SchemasResource {
       @QueryParam("target") @Parameter(description = TARGET, required = true) String target,
       @QueryParam("id") @Parameter(description = ID) String id) {
     SchemaDeleteRequest request =
-        SchemaDeleteRequest.newBuilder().setTarget(required(target)).setId(nullToEmpty(id)).build();
+        SchemaDeleteRequest.newBuilder()
+            .setTarget(Fields.nonEmpty("target", target))
+            .setId(nullToEmpty(id))
+            .build();
     if (id != null && id.isEmpty()) {
       throw Problem.invalidParameter("id", "must not be empty");
     }
     return exchange
         .call(SchemasGrpc.getDeleteMethod(), request)
         .thenApply(done -> new SchemaDeletion(done.getHeader().getRevision(), done.getDeleted()));
-  }
-
-  private static String required(String target) {
-    if (nullToEmpty(target).isEmpty()) {
-      throw Problem.invalidParameter("target", "is required");
-    }
-    return target;
   }
 }

@@ -1,14 +1,14 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.member.usecase.LayerRecord;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.model.LayerRecord;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.PrefixIndex;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.RolloutKeys;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,14 +26,14 @@ import java.util.stream.Stream;
 public final class ApprovalRules {
   private final List<ApprovalRule> all;
   private final long revision;
-  private final PrefixIndex<ApprovalRule> byKey;
-  private final PrefixIndex<ProtectedProperties> byApplication;
+  private final ByRule byRule;
 
-  /** The shared layers that are read by an application under an approval rule. */
+  /** The shared layers that an application under an approval rule can read. */
   private final PrefixIndex<ApplicationKeys> sharedLayers;
 
+  private final Map<ApplicationKeys, LayerRecord> records;
+
   private final SharedProtection shared;
-  private final List<ApplicationKeys> applications;
 
   /**
    * The lookup table of {@link #resolve}. If the application {@code shop} uses the shared layer
@@ -42,6 +42,23 @@ public final class ApprovalRules {
    */
   private final Map<ApplicationKeys, ApplicationKeys> resolved = new HashMap<>();
 
+  /** The part of the index that does not depend on shared layers. */
+  private record ByRule(
+      List<ProtectedProperties> properties,
+      PrefixIndex<ApprovalRule> byKey,
+      PrefixIndex<ProtectedProperties> byApplication,
+      List<ApplicationKeys> applications) {
+    static ByRule of(List<ApprovalRule> all) {
+      List<ProtectedProperties> properties =
+          all.stream().flatMap(rule -> ProtectedProperties.of(rule).stream()).toList();
+      return new ByRule(
+          properties,
+          new PrefixIndex<>(all, rule -> ApplicationKeys.of(rule.prefix()).ownPrefixes()),
+          new PrefixIndex<>(properties, one -> one.application().ownPrefixes()),
+          properties.stream().map(ProtectedProperties::application).distinct().toList());
+    }
+  }
+
   /**
    * Builds the index.
    *
@@ -49,6 +66,14 @@ public final class ApprovalRules {
    */
   public ApprovalRules(
       List<ApprovalRule> all, Map<ApplicationKeys, LayerRecord> records, long revision) {
+    this(all, ByRule.of(all), records, revision);
+  }
+
+  private ApprovalRules(
+      List<ApprovalRule> all,
+      ByRule byRule,
+      Map<ApplicationKeys, LayerRecord> records,
+      long revision) {
     List<ApplicationKeys> users =
         records.entrySet().stream()
             .map(one -> one.getKey().using(one.getValue().uses()))
@@ -56,23 +81,34 @@ public final class ApprovalRules {
             .toList();
     users.forEach(user -> user.named().forEach(layer -> resolved.put(layer, layer)));
     users.forEach(user -> resolved.put(user, user));
-    List<ProtectedProperties> properties =
-        all.stream().flatMap(rule -> ProtectedProperties.of(rule).stream()).toList();
     this.all = all;
+    this.byRule = byRule;
+    this.records = records;
     this.revision = revision;
-    this.byKey = new PrefixIndex<>(all, rule -> ApplicationKeys.of(rule.prefix()).ownPrefixes());
-    this.byApplication = new PrefixIndex<>(properties, one -> one.application().ownPrefixes());
-    this.shared = new SharedProtection(properties, records);
-    this.applications =
-        properties.stream().map(ProtectedProperties::application).distinct().toList();
+    this.shared = new SharedProtection(byRule.properties, records);
     this.sharedLayers =
         new PrefixIndex<>(
-            applications.stream()
+            byRule.applications.stream()
                 .flatMap(
-                    one -> Stream.concat(resolve(one).named().stream(), Stream.of(one.shared())))
+                    one -> Stream.concat(readableBy(one).named().stream(), Stream.of(one.shared())))
                 .distinct()
                 .toList(),
             ApplicationKeys::ownPrefixes);
+  }
+
+  /**
+   * Returns an application with all layers that are shared with it. The rollout of a new list gives
+   * its instances such a layer before the stored list has it.
+   */
+  private ApplicationKeys readableBy(ApplicationKeys application) {
+    ApplicationKeys place = resolve(application);
+    List<String> granted = records.getOrDefault(place, LayerRecord.NONE).granted();
+    return place.using(Stream.concat(place.uses().stream(), granted.stream()).distinct().toList());
+  }
+
+  /** Returns the same rules at a revision that has other lists of shared layers. */
+  public ApprovalRules withRecords(Map<ApplicationKeys, LayerRecord> others, long later) {
+    return new ApprovalRules(all, byRule, others, later);
   }
 
   public List<ApprovalRule> all() {
@@ -98,7 +134,7 @@ public final class ApprovalRules {
    * parses no document.
    */
   public List<ApprovalRule> coveringName(KeyRange keys) {
-    List<ApprovalRule> found = new ArrayList<>(byKey.overlapping(keys));
+    List<ApprovalRule> found = new ArrayList<>(byRule.byKey.overlapping(keys));
     if (keys.isSingle()) {
       Key key = ownerOf(keys.start());
       for (ProtectedProperties one : near(KeyRange.single(key))) {
@@ -112,7 +148,7 @@ public final class ApprovalRules {
 
   /** Whether a change of these keys could be subject to a rule. */
   public boolean concerns(KeyRange keys) {
-    return !byKey.overlapping(keys).isEmpty() || !near(keys).isEmpty() || reachOthers(keys);
+    return !byRule.byKey.overlapping(keys).isEmpty() || !near(keys).isEmpty() || reachOthers(keys);
   }
 
   /** Whether some of the keys are in a shared layer that an application under a rule can read. */
@@ -135,7 +171,7 @@ public final class ApprovalRules {
         keys -> {
           near(keys).forEach(one -> addTargets(one.application(), targets));
           sharedLayers.overlapping(keys).forEach(layer -> targets.add(layer.root()));
-          for (ApprovalRule rule : byKey.overlapping(keys)) {
+          for (ApprovalRule rule : byRule.byKey.overlapping(keys)) {
             Optional<Layer> layer =
                 keys.isSingle() ? Layer.of(Key.of(keys.start()).toString()) : Optional.empty();
             layer
@@ -153,13 +189,14 @@ public final class ApprovalRules {
    * applications, and takes time in proportion to the number of protected ones.
    */
   public Set<KeyRange> activeKeysOfReaders(ApplicationKeys layer) {
-    boolean allProtected = !byKey.overlapping(KeyRange.single(Key.of(layer.root()))).isEmpty();
+    boolean allProtected =
+        !byRule.byKey.overlapping(KeyRange.single(Key.of(layer.root()))).isEmpty();
     return withParents(
         RolloutKeys.ACTIVE,
         allProtected
             ? List.of(layer.root())
-            : Stream.concat(Stream.of(layer), applications.stream())
-                .map(one -> resolve(one).owners())
+            : Stream.concat(Stream.of(layer), byRule.applications.stream())
+                .map(one -> readableBy(one).owners())
                 .filter(owners -> owners.contains(layer))
                 .flatMap(owners -> owners.stream().map(ApplicationKeys::target))
                 .toList());
@@ -209,7 +246,7 @@ public final class ApprovalRules {
    * Returns the applications under a prefix such as {@code config/} that an approval rule names.
    */
   List<ApplicationKeys> applicationsUnder(String root) {
-    return applications.stream().filter(one -> one.root().equals(root)).toList();
+    return byRule.applications.stream().filter(one -> one.root().equals(root)).toList();
   }
 
   /**
@@ -229,13 +266,19 @@ public final class ApprovalRules {
   List<ApprovalRule> concerning(ApplicationKeys place) {
     KeyRange base = KeyRange.prefix(place.target());
     return Stream.concat(
-            byKey.overlapping(base).stream(), near(base).stream().map(ProtectedProperties::rule))
+            byRule.byKey.overlapping(base).stream(),
+            near(base).stream().map(ProtectedProperties::rule))
         .distinct()
         .toList();
   }
 
+  /** Returns the rules that cover a list of shared layers, which concerns every profile. */
+  List<ApprovalRule> coveringList(ApplicationKeys application) {
+    return all.stream().filter(rule -> rule.concerns(application)).toList();
+  }
+
   private List<ProtectedProperties> near(KeyRange keys) {
-    return byApplication.overlapping(keys);
+    return byRule.byApplication.overlapping(keys);
   }
 
   /** Returns what is protected in a key's layer, by its own rules and by those of its readers. */

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.Dialect;
@@ -10,15 +10,15 @@ import io.holdfast.formats.text.InvalidFileException;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.Warnings;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.approval.ProtectedProperties.Place;
+import io.holdfast.server.configuration.change.approval.ProtectedProperties.Setting;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Value;
-import io.holdfast.server.rollout.approval.ProtectedProperties.Place;
-import io.holdfast.server.rollout.approval.ProtectedProperties.Setting;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,7 +45,7 @@ public final class Coverage {
   private record Layer(ProtectedProperties properties, String prefix) {}
 
   private final ApprovalRules rules;
-  private final Optional<RolloutReader> store;
+  private final RolloutReader reader;
   private final Predicate<Key> readable;
   private final Set<ApprovalRule> found = new LinkedHashSet<>();
 
@@ -61,13 +61,12 @@ public final class Coverage {
    * Creates an empty search for the approval rules that cover some key changes. The changes are
    * added afterwards, for example with {@link #addAll}.
    *
-   * @param store reads the application's other keys; if empty, each changed key is checked on its
-   *     own
+   * @param reader reads the application's other keys
    * @param readable tests whether the caller may read a key
    */
-  public Coverage(ApprovalRules rules, Optional<RolloutReader> store, Predicate<Key> readable) {
+  public Coverage(ApprovalRules rules, RolloutReader reader, Predicate<Key> readable) {
     this.rules = rules;
-    this.store = store;
+    this.reader = reader;
     this.readable = readable;
   }
 
@@ -92,7 +91,9 @@ public final class Coverage {
       rules.readersOf(one).forEach(reader -> stored.add(reader.rule()));
     }
     List<ApprovalRule> all = new ArrayList<>(found);
-    byLayer.forEach((layer, stored) -> all.add(new ApprovalRule(layer, "", List.copyOf(stored))));
+    byLayer.forEach(
+        (layer, stored) ->
+            all.add(new ApprovalRule(layer, "", ApprovalRule.Policy.PLAIN, List.copyOf(stored))));
     return List.copyOf(all);
   }
 
@@ -110,8 +111,12 @@ public final class Coverage {
    */
   public Coverage addAll(List<Change> changes) {
     countsOverrides = false;
-    changes.forEach(
-        one -> add(one.key(), one.before(), List.of(one.after()), readable.test(one.key())));
+    for (Change one : changes) {
+      one.newList()
+          .ifPresentOrElse(
+              application -> found.addAll(rules.coveringList(application)),
+              () -> add(one.key(), one.before(), List.of(one.after()), readable.test(one.key())));
+    }
     return this;
   }
 
@@ -194,7 +199,7 @@ public final class Coverage {
    * others.
    *
    * <p>A named shared layer never counts as hidden, nor as hiding. Instances choose their named
-   * layers themselves, and a Config Server client can even rank one above the application.
+   * layers themselves.
    */
   private boolean isSetByReaders(
       ProtectedProperties properties, String profile, Predicate<String> sets) {
@@ -216,7 +221,7 @@ public final class Coverage {
     Map<Key, List<Change>> undone =
         temporary.apply(layer).stream().collect(Collectors.groupingBy(Change::key));
     Set<String> names = new HashSet<>();
-    for (KeyValue pair : store.orElseThrow().keys(KeyRange.prefix(layer))) {
+    for (KeyValue pair : reader.keys(KeyRange.prefix(layer))) {
       if (pair.leaseId() != 0) {
         continue;
       }
@@ -290,9 +295,8 @@ public final class Coverage {
    * if the key's text stays the same.
    */
   private boolean overtakes(Key key, Layer layer) {
-    return store.isPresent()
-        && newestDocuments.computeIfAbsent(layer, this::newest).stream()
-            .anyMatch(one -> !Arrays.equals(one.key(), key.bytes()));
+    return newestDocuments.computeIfAbsent(layer, this::newest).stream()
+        .anyMatch(one -> !Arrays.equals(one.key(), key.bytes()));
   }
 
   /**
@@ -300,7 +304,6 @@ public final class Coverage {
    * rule. There are several if they were written in one revision.
    */
   private List<KeyValue> newest(Layer layer) {
-    RolloutReader reader = store.orElseThrow();
     List<KeyValue> newest = new ArrayList<>();
     for (KeyValue pair : reader.keys(KeyRange.prefix(layer.prefix))) {
       long revision = newest.isEmpty() ? 0 : newest.get(0).modRevision();
@@ -330,7 +333,6 @@ public final class Coverage {
    * read it.
    */
   Optional<Value> storedDocument(Key key) {
-    RolloutReader reader = store.orElseThrow();
     return reader
         .typeOf(key)
         .filter(type -> document(key.toString(), type).isPresent())

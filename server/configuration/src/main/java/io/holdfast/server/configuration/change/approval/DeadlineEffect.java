@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.StoredValue;
@@ -7,13 +7,13 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.check.EffectModel;
+import io.holdfast.server.configuration.check.EffectModel.NewValue;
+import io.holdfast.server.configuration.check.EffectModel.State;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.EffectModel;
-import io.holdfast.server.member.usecase.EffectModel.NewValue;
-import io.holdfast.server.member.usecase.EffectModel.State;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -104,7 +104,9 @@ public final class DeadlineEffect {
     pending.forEach(one -> reached.addAll(reachedBy(one, rules)));
     return reached.stream()
         .filter(
-            one -> writes(write, one.place().prefixes().stream().map(KeyRange::prefix).toList()))
+            one ->
+                WrittenKeys.overlap(
+                    write, one.place().prefixes().stream().map(KeyRange::prefix).toList()))
         .map(one -> WorkMeter.part(() -> in(one, write, pending)))
         .flatMap(Optional::stream)
         .findFirst();
@@ -128,7 +130,7 @@ public final class DeadlineEffect {
    */
   private boolean blocks(Operation write, Pending pending, ApprovalRules rules) {
     List<KeyRange> own = pending.rollout.draft().layers().stream().map(KeyRange::prefix).toList();
-    if (!writes(write, own) || reachedBy(pending, rules).isEmpty()) {
+    if (!WrittenKeys.overlap(write, own) || reachedBy(pending, rules).isEmpty()) {
       return false;
     }
     layers.addAll(own);
@@ -140,10 +142,6 @@ public final class DeadlineEffect {
   private List<ProtectedProfiles> reachedBy(Pending pending, ApprovalRules rules) {
     return ProtectedProfiles.reading(
         pending.rollout.place(), pending.changes, rules, root -> model.applications(view, root));
-  }
-
-  private static boolean writes(Operation write, List<KeyRange> ranges) {
-    return WrittenKeys.of(write).anyMatch(keys -> ranges.stream().anyMatch(keys::overlaps));
   }
 
   private Optional<Unseen> in(ProtectedProfiles profiles, Operation write, List<Pending> all) {
@@ -159,7 +157,7 @@ public final class DeadlineEffect {
         ProfileReading.of(model, view, profiles, Set.of(), Optional.of(write), previous);
     List<Pending> pending =
         all.stream().filter(one -> changesAny(one.changes, reading.layers())).toList();
-    if (pending.isEmpty() || !writes(write, List.copyOf(reading.layers()))) {
+    if (pending.isEmpty() || !WrittenKeys.overlap(write, reading.layers())) {
       return Optional.empty();
     }
     layers.addAll(reading.layers());

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
@@ -7,13 +7,13 @@ import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Compare;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Present;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Value;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Present;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -171,7 +171,7 @@ public final class DocumentWrite {
    */
   public Verdict check(
       RolloutReader reader, Predicate<Key> readable, Function<String, List<Change>> temporary) {
-    Coverage coverage = new Coverage(rules, Optional.of(reader), readable).despite(temporary);
+    Coverage coverage = new Coverage(rules, reader, readable).despite(temporary);
     List<Compare> conditions = new ArrayList<>();
     effects.forEach(
         (key, own) -> {

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import com.google.common.collect.Sets;
 import com.google.common.hash.Hasher;
@@ -8,14 +8,14 @@ import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.approval.RecordedEffect.Digest;
+import io.holdfast.server.configuration.check.EffectModel;
+import io.holdfast.server.configuration.check.EffectModel.Difference;
+import io.holdfast.server.configuration.check.EffectModel.State;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.EffectModel;
-import io.holdfast.server.member.usecase.EffectModel.Difference;
-import io.holdfast.server.member.usecase.EffectModel.State;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.approval.RecordedEffect.Digest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -56,8 +56,7 @@ public final class DraftEffect {
     public static final Interference NONE = new Interference(Optional.empty(), place -> List.of());
 
     private boolean concerns(Collection<KeyRange> layers) {
-      return write.isEmpty()
-          || WrittenKeys.of(write.get()).anyMatch(one -> layers.stream().anyMatch(one::overlaps));
+      return write.isEmpty() || WrittenKeys.overlap(write.get(), layers);
     }
   }
 
@@ -73,6 +72,9 @@ public final class DraftEffect {
   private final Map<Octets, Optional<StoredValue>> changes;
   private final List<ProtectedProfiles> protectedProfiles;
 
+  /** The change of a list of shared layers, if that is what the draft proposes. */
+  private final Optional<Change> list;
+
   /**
    * Creates the effect of a draft.
    *
@@ -87,10 +89,14 @@ public final class DraftEffect {
       ApprovalRules all) {
     this.model = model;
     this.view = view;
-    this.changes = asLatest(changes);
+    this.list = changes.stream().findFirst().filter(one -> one.newList().isPresent());
+    this.changes = asLatest(list.isPresent() ? List.of() : changes);
     this.protectedProfiles =
-        ProtectedProfiles.of(
-            target, changes, covering, all, root -> model.applications(view, root));
+        list.map(change -> ProtectedProfiles.ofList(change, covering))
+            .orElseGet(
+                () ->
+                    ProtectedProfiles.of(
+                        target, changes, covering, all, root -> model.applications(view, root)));
   }
 
   /**
@@ -223,7 +229,14 @@ public final class DraftEffect {
   }
 
   private Difference difference(State state, List<String> profiles) {
-    return WorkMeter.part(() -> model.difference(state, state.with(changes), profiles));
+    return WorkMeter.part(
+        () ->
+            model.difference(
+                list.flatMap(Change::formerList).map(state::readBy).orElse(state),
+                list.flatMap(Change::newList)
+                    .map(state::readBy)
+                    .orElseGet(() -> state.with(changes)),
+                profiles));
   }
 
   /** Returns the changed properties whose new value depends on a key with a lease. */

@@ -1,12 +1,12 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.configuration.check.EffectModel;
+import io.holdfast.server.configuration.check.EffectModel.State;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.EffectModel;
-import io.holdfast.server.member.usecase.EffectModel.State;
 import io.holdfast.server.mvcc.KeyRange;
 import java.util.HashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -162,5 +162,17 @@ record ProtectedProfiles(ApplicationKeys place, Set<String> profiles) {
             : lists.flatMap(active -> place.layers(active).stream()))
         .forEach(prefix -> layers.add(KeyRange.prefix(prefix)));
     return layers;
+  }
+
+  /**
+   * Returns the protected profiles for a new list of shared layers, with the layers of both lists.
+   */
+  static List<ProtectedProfiles> ofList(Change change, List<ApprovalRule> covering) {
+    ApplicationKeys after = change.newList().orElseThrow();
+    List<String> both =
+        Stream.concat(change.formerList().orElseThrow().uses().stream(), after.uses().stream())
+            .distinct()
+            .toList();
+    return under(covering, after.using(both)).stream().toList();
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.Dialect;
@@ -16,8 +16,8 @@ import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.change.ApprovalRule;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.ApprovalRule;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The properties that a rule's prefix stands for: {@code config/shop,prod/mail/} is {@code mail}
@@ -234,7 +233,9 @@ record ProtectedProperties(
       // Adding a section without protected properties to the document then does not change the
       // result.
       int position = settings.size();
-      Stream.concat(section.entries().values().stream(), section.aliases().stream())
+      section
+          .entries()
+          .values()
           .forEach(
               entry ->
                   document

@@ -1,10 +1,6 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.holdfast.server.configuration.model.StoredJson;
 import java.util.List;
 
 /**
@@ -18,11 +14,6 @@ import java.util.List;
  */
 public record RecordedEffect(int format, long revision, List<Digest> digests, String layers) {
   private static final int FORMAT = 1;
-  private static final ObjectMapper JSON =
-      JsonMapper.builder()
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-          .build();
 
   /**
    * The substitute for a stored value that cannot be parsed. It matches no real digest, so the
@@ -49,19 +40,8 @@ public record RecordedEffect(int format, long revision, List<Digest> digests, St
    * the draft must be approved again.
    */
   public static RecordedEffect parse(byte[] value) {
-    try {
-      RecordedEffect stored = JSON.readValue(value, RecordedEffect.class);
-      return stored != null && stored.format == FORMAT ? stored : UNREADABLE;
-    } catch (IOException malformed) {
-      return UNREADABLE;
-    }
-  }
-
-  public byte[] toBytes() {
-    try {
-      return JSON.writeValueAsBytes(this);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return StoredJson.read(value, RecordedEffect.class)
+        .filter(one -> one.format == FORMAT)
+        .orElse(UNREADABLE);
   }
 }

@@ -1,8 +1,8 @@
-package io.holdfast.server.rollout.approval;
+package io.holdfast.server.configuration.change.approval;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.member.usecase.LayerRecord;
+import io.holdfast.server.configuration.model.LayerRecord;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.PrefixIndex;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class SharedProtection {
     Set<ApplicationKeys> layers = new LinkedHashSet<>(Set.of(application.shared()));
     layers.addAll(application.using(record.uses()).named());
     layers.addAll(application.using(record.granted()).named());
-    record.proposal().ifPresent(one -> layers.addAll(application.using(one.uses()).named()));
+
     return layers;
   }
 

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
 import io.holdfast.formats.rollout.Evidence;
 import java.util.List;
@@ -33,14 +33,30 @@ public record Findings(
   public record Finding(String property, Evidence.State state, String detail, Names instances) {}
 
   /**
-   * A version of a rollback's reason for callers who may not see the instances that it names or
-   * quotes.
+   * The versions of a rollback's reason for those who may not see all of it.
    *
-   * @param summary the reason without those names and quotations; empty if it contains none
+   * @param summary the reason without names of instances and without their words; empty if it has
+   *     none
    * @param applications the instances' applications; empty if they are unknown, or too many
+   * @param headline the reason without its quotation; empty if it has none
    */
-  public record Failure(String summary, List<String> applications) {
-    public static final Failure NONE = new Failure("", List.of());
+  public record Failure(String summary, List<String> applications, String headline, Quote quote) {
+    public static final Failure NONE = new Failure("", List.of(), "", Quote.NOTHING);
+
+    public Failure quoting(Quote what, String before) {
+      return new Failure(summary, applications, before, what);
+    }
+  }
+
+  /** What a rollback's reason quotes, which decides who may see it. No webhook gets a quotation. */
+  public enum Quote {
+    NOTHING,
+    /** An instance's report, or the refusal of a write. */
+    MESSAGE,
+    /** The names of properties, which can come from any layer that an instance reads. */
+    PROPERTIES,
+    /** A schema's findings, which can depend on any value that the starting user may read. */
+    VALUES
   }
 
   /**

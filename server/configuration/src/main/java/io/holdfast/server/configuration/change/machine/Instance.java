@@ -1,11 +1,13 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
+import io.holdfast.formats.rollout.ErrorRequest;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.RestartConsent;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a running instance reports.
@@ -21,6 +23,7 @@ import java.util.Optional;
  * @param startRevision an upper bound for the store revision whose values it read at startup
  * @param initializing whether the application is still starting, and so does not yet report the
  *     state of each property
+ * @param errors empty if its library counts none
  */
 public record Instance(
     String id,
@@ -34,7 +37,8 @@ public record Instance(
     Map<String, Trial> trials,
     Optional<RestartConsent.Answer> restart,
     long startRevision,
-    boolean initializing) {
+    boolean initializing,
+    Optional<Errors> errors) {
 
   /** Creates an instance whose start revision is unknown. */
   public Instance(
@@ -60,7 +64,8 @@ public record Instance(
         trials,
         restart,
         Long.MAX_VALUE,
-        false);
+        false,
+        Optional.empty());
   }
 
   /**
@@ -80,7 +85,8 @@ public record Instance(
         trials,
         restart,
         Math.min(startRevision, known),
-        initializing);
+        initializing,
+        errors);
   }
 
   /**
@@ -111,7 +117,8 @@ public record Instance(
         outcomes,
         restart,
         startRevision,
-        initializing);
+        initializing,
+        errors.map(known -> new Errors(known.rising, Map.of())));
   }
 
   /**
@@ -147,6 +154,14 @@ public record Instance(
    * @param omitted how many did not fit into the report, for each state that has some
    */
   public record Changed(Map<String, Evidence> listed, Map<Evidence.State, Integer> omitted) {}
+
+  /**
+   * What an instance reports about its errors, by {@link Run#id}.
+   *
+   * @param rising the rollouts in whose current stage they may have risen
+   * @param answers its counts at the time of each rollout's latest request
+   */
+  public record Errors(Set<String> rising, Map<String, ErrorRequest.Answer> answers) {}
 
   public static int countStaying(List<Instance> instances) {
     return (int) instances.stream().filter(one -> !one.stopping()).count();

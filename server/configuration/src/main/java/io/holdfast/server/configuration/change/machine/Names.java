@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
 import java.util.List;
 
@@ -25,7 +25,7 @@ public record Names(int count, List<String> first) {
   }
 
   /** Lists the names for a message, such as {@code a, b, c and 2 more}. */
-  String listed() {
+  public String listed() {
     int more = count - first.size();
     return String.join(", ", first) + (more > 0 ? " and " + more + " more" : "");
   }

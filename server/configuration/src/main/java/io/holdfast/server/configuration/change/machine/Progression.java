@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
 import com.google.common.hash.Hashing;
 import io.holdfast.formats.rollout.Evidence;
@@ -26,11 +26,7 @@ public final class Progression {
    */
   public static final long BAKE_RECORDED_EVERY_MILLIS = 30_000;
 
-  /**
-   * A phrase in the reason of a rollback. The text that follows it names properties, and is hidden
-   * from callers who may not read them. Do not reword it: reasons are stored, and members of
-   * earlier releases search for this phrase too.
-   */
+  /** The headline of a rollback whose reason goes on to name properties. */
   public static final String UNTRIED = "not every change was tried";
 
   /**
@@ -63,6 +59,7 @@ public final class Progression {
   private final List<Instance> staying;
 
   private final Elapsed elapsed;
+  private final ErrorWatch errors;
 
   private Progression(
       Run run, List<Instance> eligible, Map<String, String> assigned, Elapsed elapsed) {
@@ -71,6 +68,7 @@ public final class Progression {
     this.chosen = those(eligible, one -> assigned.containsKey(one.id()));
     this.staying = those(eligible, one -> !one.stopping());
     this.elapsed = elapsed;
+    this.errors = new ErrorWatch(run, eligible, assigned, elapsed.unchangedMillis());
   }
 
   /**
@@ -131,7 +129,7 @@ public final class Progression {
   }
 
   private Step next() {
-    Optional<Step> failure = failure();
+    Optional<Step> failure = failure().or(() -> errors.rise().map(this::rollBack));
     if (failure.isPresent()) {
       return failure.get();
     }
@@ -146,6 +144,11 @@ public final class Progression {
                   text,
                   stopping));
     }
+    boolean bakes = run.phase() == Run.Phase.BAKING && !run.paused();
+    return errors.request(bakes ? run.baking(bakedMillis()) : run).orElseGet(this::nextInPhase);
+  }
+
+  private Step nextInPhase() {
     return switch (run.phase()) {
       case CHOOSING -> run.paused() ? new Step.Wait() : restarts() ? awaitStarts() : choose();
       case DELIVERING -> awaitReports().orElseGet(this::endDelivery);
@@ -164,9 +167,11 @@ public final class Progression {
       if (failure.isPresent()) {
         return Optional.of(
             rollBack(
-                "instance " + instance.name() + ": " + failure.get(),
-                "an instance has failed",
-                List.of(instance)));
+                    "instance " + instance.name() + ": " + failure.get(),
+                    "an instance has failed",
+                    List.of(instance))
+                .quoting(
+                    Findings.Quote.MESSAGE, inStage("instance " + instance.name() + " failed")));
       }
     }
     if (assigned.size() < run.chosen()) {
@@ -339,31 +344,32 @@ public final class Progression {
     Tally tally = new Tally(run, trying);
     for (State state : List.of(State.REJECTED, State.BUILD_TIME, State.STARTUP)) {
       Optional<String> untried = tally.describe(state);
-      if (untried.isPresent()) {
+      if (untried.isPresent() && !(state == State.BUILD_TIME && run.options().lenient())) {
         boolean restartHelps = state == State.STARTUP && !restarts();
         String remedy = "; start it with --restart. " + Evidence.RESTART_SETTINGS;
-        return Optional.of(rollBack(untried(untried.get() + (restartHelps ? remedy : ""))));
+        return Optional.of(untried(untried.get() + (restartHelps ? remedy : "")));
       }
     }
     Optional<String> overridden = tally.describe(State.OVERRIDDEN);
     if (overridden.isPresent()) {
       String remedy = "; remove the override, select other instances, or publish without stages";
-      return Optional.of(replaceOne(trying, tally, untried(overridden.get() + remedy)));
+      return replaceOne(trying, tally, untried(overridden.get() + remedy));
     }
     if (affected.stream().anyMatch(one -> has(one, trial -> trial.evidence().isPresent()))) {
       return Optional.empty();
     }
-    return Optional.of(
-        replaceOne(
-            trying,
-            tally,
+    return replaceOne(
+        trying,
+        tally,
+        rollBack(
             someWithoutEvidence
                 ? "its instances report no evidence; upgrade their ConfigSource, or omit --require-tried"
                 : describeUnaffected()));
   }
 
-  private static String untried(String properties) {
-    return UNTRIED + ": " + properties;
+  private Step untried(String properties) {
+    return rollBack(UNTRIED + ": " + properties)
+        .quoting(Findings.Quote.PROPERTIES, inStage(UNTRIED));
   }
 
   private String describeUnaffected() {
@@ -374,10 +380,10 @@ public final class Progression {
 
   /**
    * Swaps a selected instance that does not test the whole change, for example because it overrides
-   * a property, for an unselected one. Rolls back if none is left; each instance is tried at most
-   * once.
+   * a property, for an unselected one. Each instance is tried at most once. If none is left, a
+   * lenient rollout passes, and any other is rolled back.
    */
-  private Step replaceOne(List<Instance> trying, Tally tally, String ifNoOther) {
+  private Optional<Step> replaceOne(List<Instance> trying, Tally tally, Step ifNoOther) {
     Optional<Instance> another =
         ranked(unchosen()).stream()
             .filter(one -> rank(one) > run.places().replacedUpTo())
@@ -387,24 +393,33 @@ public final class Progression {
     // changed values that it started with, even if it is deselected. So only an instance that the
     // change does not affect can be swapped for another.
     if (another.isEmpty() || (restarts() && unaffected.isEmpty())) {
-      return rollBack(ifNoOther);
+      return Optional.of(ifNoOther).filter(any -> !run.options().lenient());
     }
     if (run.paused()) {
-      return new Step.Wait();
+      return Optional.of(new Step.Wait());
     }
     if (restarts()) {
-      return free(unaffected, () -> rollBack(ifNoOther));
+      Step freed = free(unaffected, () -> ifNoOther);
+      return Optional.of(freed)
+          .filter(any -> !(run.options().lenient() && freed.equals(ifNoOther)));
     }
     Instance leaving =
         (unaffected.isEmpty() ? trying : unaffected)
             .stream().min(Comparator.comparingLong(tally::appliedOnlyBy)).orElseThrow();
-    return new Step.Proceed(
-        run.replacing(rank(another.get())), List.of(another.get()), List.of(leaving));
+    return Optional.of(
+        new Step.Proceed(
+            run.replacing(rank(another.get())), List.of(another.get()), List.of(leaving)));
+  }
+
+  private long bakedMillis() {
+    return run.bakedMillis() + elapsed.unchangedMillis();
   }
 
   private Step bake() {
-    long baked = run.bakedMillis() + elapsed.unchangedMillis();
-    if (baked >= run.current().bakeMillis()) {
+    long baked = bakedMillis();
+    long overMillis = baked - run.current().bakeMillis();
+    if (overMillis >= ErrorWatch.EXTENSION_MILLIS_MAX
+        || (overMillis >= 0 && errors.inDoubt().isEmpty())) {
       return new Step.Proceed(run.confirming(), chosen, List.of());
     }
     return elapsed.unchangedMillis() >= BAKE_RECORDED_EVERY_MILLIS
@@ -419,15 +434,16 @@ public final class Progression {
   private Step endStage() {
     List<Instance> ready =
         those(run.current().matching(chosen), one -> has(one, Instance.Trial::ready));
-    if (ready.stream().allMatch(one -> has(one, Instance.Trial::unaffected))) {
+    if (ready.stream()
+        .allMatch(one -> has(one, Instance.Trial::unaffected) && !run.options().lenient())) {
       String text = "no selected instance is ready, so the change was not verified";
       return run.current().matching(chosen).stream()
           .filter(one -> !whyNotReady(one).isEmpty())
           .findFirst()
           .map(
               one ->
-                  rollBack(
-                      text + "; instance " + one.name() + whyNotReady(one), text, List.of(one)))
+                  rollBack(text + "; instance " + one.name() + whyNotReady(one), text, List.of(one))
+                      .quoting(Findings.Quote.MESSAGE, inStage(text)))
           .orElseGet(() -> rollBack(text));
     }
     return unlessTried(ready)
@@ -442,9 +458,7 @@ public final class Progression {
   private Optional<Step> unlessRead(List<Instance> trying) {
     String remedy = "; check the name, bake for longer, or omit --require-tried";
     return run.options().requireTried()
-        ? new Tally(run, trying)
-            .describe(State.UNREAD)
-            .map(unread -> rollBack(untried(unread + remedy)))
+        ? new Tally(run, trying).describe(State.UNREAD).map(unread -> untried(unread + remedy))
         : Optional.empty();
   }
 
@@ -455,7 +469,10 @@ public final class Progression {
     return switch (run.phase()) {
       case CHOOSING -> restarts() ? startsAwaited(naming) : "an instance that matches the stage";
       case DELIVERING -> silent().isEmpty() ? "" : "a report from " + naming.apply(silent());
-      case BAKING -> "the bake time to pass";
+      case BAKING ->
+          run.bakedMillis() < run.current().bakeMillis() || errors.inDoubt().isEmpty()
+              ? "the bake time to pass"
+              : "the errors of " + naming.apply(errors.inDoubt()) + " to subside";
       case CONFIRMING -> silent().isEmpty() ? "" : "a readiness check by " + naming.apply(silent());
     };
   }
@@ -495,8 +512,13 @@ public final class Progression {
     return Findings.of(run, chosen, Findings.STORED_MAX);
   }
 
-  private Step rollBack(String reason) {
+  private Step.RollBack rollBack(String reason) {
     return new Step.RollBack(inStage(reason), findings());
+  }
+
+  private Step rollBack(ErrorWatch.Rise rise) {
+    return rollBack(
+        rise.description(), "the errors of an instance have risen", List.of(rise.instance()));
   }
 
   /**
@@ -505,12 +527,14 @@ public final class Progression {
    * @param reason the full message, which may name those instances or quote their reports
    * @param summary the message without such details, for users who may not see them
    */
-  private Step rollBack(String reason, String summary, List<Instance> involved) {
+  private Step.RollBack rollBack(String reason, String summary, List<Instance> involved) {
     List<String> applications = involved.stream().map(Instance::application).distinct().toList();
     Findings.Failure failure =
         new Findings.Failure(
             inStage(summary),
-            applications.size() <= Findings.STORED_MAX ? applications : List.of());
+            applications.size() <= Findings.STORED_MAX ? applications : List.of(),
+            "",
+            Findings.Quote.NOTHING);
     return new Step.RollBack(inStage(reason), findings().with(failure));
   }
 

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
-import static io.holdfast.server.rollout.machine.Progression.those;
+import static io.holdfast.server.configuration.change.machine.Progression.those;
 
 import io.holdfast.formats.rollout.RestartConsent.Answer;
 import io.holdfast.formats.rollout.RestartOrder;
@@ -117,6 +117,7 @@ public final class Restarts {
       Step step = Progression.next(run, eligible, assigned, elapsed);
       boolean urgent =
           step instanceof Step.RollBack
+              || step instanceof Step.CountErrors
               || (step instanceof Step.Proceed proceed && !proceed.released().isEmpty());
       if (urgent || (turn.phase() == Turn.Phase.IDLE && !(step instanceof Step.Wait))) {
         return step;
@@ -199,6 +200,9 @@ public final class Restarts {
     if (obstacle.isEmpty() && elapsed.unchangedMillis() < CHECK_VALID_MILLIS) {
       return exit(instance);
     }
+    if (isOnlyInstance(instance)) {
+      return fail(instance.name() + " is the only instance, so its restart needs --allow-downtime");
+    }
     // Time out if something still prevents the next restart. If an instance has disappeared, the
     // restart first waits for it to return, for up to the start timeout. Allow extra time in that
     // case, so that the remaining instances can still answer a readiness check afterwards.
@@ -209,6 +213,15 @@ public final class Restarts {
       return timedOut(obstacle.get());
     }
     return changing().isPresent() ? new Step.Wait() : askIfDue(those(group, Restarts::canExit));
+  }
+
+  /** Whether waiting is futile, because no second instance exists or is expected to return. */
+  private boolean isOnlyInstance(Instance next) {
+    return !isInStages()
+        && group.size() == 1
+        && order.serves(next)
+        && !isMissingOne(0)
+        && run.options().exits() != Run.Exits.ANY;
   }
 
   private Optional<Instance> candidate() {

@@ -1,6 +1,8 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
+import io.holdfast.formats.rollout.ErrorCounts;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -8,9 +10,11 @@ import java.util.Optional;
  *
  * @param id also salts the order in which instances are selected
  * @param stage the index of the current stage, from 0
- * @param check the number of the latest readiness check that was requested
+ * @param check the number of the latest request for a readiness check or for counts of errors
  * @param bakedMillis the elapsed bake time of this stage, as last recorded
  * @param chosen the number of selected instances
+ * @param errorsBefore in a rollout with restarts, the errors without the change, for each group of
+ *     instances; see {@link ErrorWatch}
  */
 public record Run(
     String id,
@@ -24,7 +28,8 @@ public record Run(
     long bakedMillis,
     int chosen,
     Places places,
-    Turn turn) {
+    Turn turn,
+    Map<String, ErrorCounts> errorsBefore) {
   private static final long SPREAD_MILLIS_EACH = 3;
 
   /** What a stage waits for, in this order. */
@@ -36,7 +41,7 @@ public record Run(
     CHOOSING,
     /** Waits for every selected instance to report the change. */
     DELIVERING,
-    /** Waits for the bake time to pass. */
+    /** Waits for the bake time to pass, and for a possible rise of errors to be ruled out. */
     BAKING,
     /**
      * Waits for every selected instance to report a readiness check that it ran after the bake
@@ -51,9 +56,15 @@ public record Run(
    * @param restart whether the stages take only instances that start during them
    * @param requireTried whether a property that no instance of a stage has read rolls it back
    * @param startTimeoutMillis how long an instance that has joined may take to become ready
+   * @param lenient whether a change that no instance can use passes the stages. That is so if only
+   *     a rule asks for them, because the change could otherwise never be published
    */
   public record Options(
-      boolean restart, boolean requireTried, long startTimeoutMillis, Exits exits) {
+      boolean restart,
+      boolean requireTried,
+      long startTimeoutMillis,
+      Exits exits,
+      boolean lenient) {
     public static final Options NONE = new Options(false, false, 0);
 
     /** Creates options with which the leader restarts no instance. */
@@ -61,8 +72,16 @@ public record Run(
       this(restart, requireTried, startTimeoutMillis, Exits.NONE);
     }
 
+    public Options(boolean restart, boolean requireTried, long startTimeoutMillis, Exits exits) {
+      this(restart, requireTried, startTimeoutMillis, exits, false);
+    }
+
     public Options with(Exits other) {
-      return new Options(restart, requireTried, startTimeoutMillis, other);
+      return new Options(restart, requireTried, startTimeoutMillis, other, lenient);
+    }
+
+    public Options withLenience(boolean now) {
+      return new Options(restart, requireTried, startTimeoutMillis, exits, now && !requireTried);
     }
   }
 
@@ -114,7 +133,8 @@ public record Run(
         0,
         0,
         Places.NONE,
-        Turn.NONE);
+        Turn.NONE,
+        Map.of());
   }
 
   /**
@@ -161,7 +181,8 @@ public record Run(
         bakedMillis,
         chosen,
         places,
-        now ? turn : turn.withRestored(false));
+        now ? turn : turn.withRestored(false),
+        errorsBefore);
   }
 
   /**
@@ -185,7 +206,8 @@ public record Run(
         bakedMillis,
         chosen,
         places,
-        next);
+        next,
+        errorsBefore);
   }
 
   /** Whether the leader restarts the rollout's instances by asking them to exit. */
@@ -221,7 +243,8 @@ public record Run(
    * under a separate record.
    */
   public Run withoutStages() {
-    return new Run(id, List.of(), 0, options, false, 0, Phase.CHOOSING, 0, 0, 0, places, turn);
+    return new Run(
+        id, List.of(), 0, options, false, 0, Phase.CHOOSING, 0, 0, 0, places, turn, Map.of());
   }
 
   /**
@@ -262,8 +285,26 @@ public record Run(
     return at(stage, Phase.CHOOSING, check, 0, chosen - count, next);
   }
 
-  Run baking(long baked) {
+  public Run baking(long baked) {
     return at(stage, Phase.BAKING, check, baked, chosen, places);
+  }
+
+  /** Returns the progress with the number of a new request for counts of errors. */
+  Run asking(Map<String, ErrorCounts> past) {
+    return new Run(
+        id,
+        stages,
+        reportTimeoutMillis,
+        options,
+        paused,
+        stage,
+        phase,
+        check + 1,
+        bakedMillis,
+        chosen,
+        places,
+        turn,
+        past);
   }
 
   Run confirming() {
@@ -300,6 +341,7 @@ public record Run(
         baked,
         newChosen,
         newPlaces,
-        turn);
+        turn,
+        errorsBefore);
   }
 }

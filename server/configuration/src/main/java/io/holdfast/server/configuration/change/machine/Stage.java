@@ -1,12 +1,18 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.input.Quantity;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One stage of a rollout.
@@ -50,10 +56,37 @@ public record Stage(String selector, long bakeMillis) {
     return List.copyOf(stages);
   }
 
+  /** Returns the text that {@link #parse} reads, with the bake time of each stage. */
+  public static String format(List<Stage> stages) {
+    return stages.stream()
+        .map(
+            one ->
+                one.selector
+                    + "@"
+                    + Duration.ofMillis(one.bakeMillis)
+                        .toString()
+                        .substring(2)
+                        .toLowerCase(Locale.ROOT))
+        .collect(Collectors.joining(","));
+  }
+
+  /**
+   * Returns the stages of a rule, followed by the wanted ones that they lack, with 100% last. A
+   * stage of both has the longer bake time.
+   */
+  public static List<Stage> including(List<Stage> required, List<Stage> wanted) {
+    Map<String, Long> bakeMillis = new LinkedHashMap<>();
+    Stream.concat(required.stream(), wanted.stream())
+        .forEach(one -> bakeMillis.merge(one.selector, one.bakeMillis, Math::max));
+    return bakeMillis.entrySet().stream()
+        .map(one -> new Stage(one.getKey(), one.getValue()))
+        .sorted(Comparator.comparing(one -> one.selector.equals("100%")))
+        .toList();
+  }
+
   private static long millis(String time) {
     try {
-      Duration bake = Quantity.time(time);
-      return bake.toSeconds() > BAKE_MILLIS_MAX ? Long.MAX_VALUE : bake.toMillis();
+      return Quantity.time(time).toMillis();
     } catch (IllegalArgumentException malformed) {
       throw invalid("expected a bake time such as 30s or 1h30m after @");
     }

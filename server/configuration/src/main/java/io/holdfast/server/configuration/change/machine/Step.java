@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
 import io.holdfast.formats.rollout.RestartRequest;
 import java.util.List;
@@ -19,6 +19,12 @@ public sealed interface Step {
    * @param released the instances that are deselected
    */
   record Proceed(Run run, List<Instance> assigned, List<Instance> released) implements Step {}
+
+  /**
+   * Stores the rollout's progress, asks these instances for their counts of errors, and deletes the
+   * requests to all others.
+   */
+  record CountErrors(Run run, List<Instance> asked) implements Step {}
 
   /**
    * Stores the progress of the current restart, and writes and deletes the keys that ask instances
@@ -52,6 +58,20 @@ public sealed interface Step {
     /** Creates a rollback without findings, for a reason that is unrelated to the instances. */
     public RollBack(String reason) {
       this(reason, Findings.NONE);
+    }
+
+    /** Notes that the reason continues after {@code headline} with a quotation. */
+    public RollBack quoting(Findings.Quote what, String headline) {
+      return new RollBack(reason, findings.with(findings.failure().quoting(what, headline)));
+    }
+
+    /** Returns the reason without quotations and names of instances. */
+    public String summary() {
+      Findings.Failure failure = findings.failure();
+      if (!failure.summary().isEmpty()) {
+        return failure.summary();
+      }
+      return failure.quote() == Findings.Quote.NOTHING ? reason : failure.headline();
     }
   }
 }

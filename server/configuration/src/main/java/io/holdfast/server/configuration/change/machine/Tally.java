@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.Evidence.State;

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.machine;
+package io.holdfast.server.configuration.change.machine;
 
 /**
  * The progress of the restart of one instance, called a turn. It is stored with the rollout.

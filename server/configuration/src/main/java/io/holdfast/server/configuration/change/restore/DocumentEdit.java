@@ -1,10 +1,10 @@
-package io.holdfast.server.rollout.restore;
+package io.holdfast.server.configuration.change.restore;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.collect.Sets;
 import io.holdfast.formats.parse.Entry;
 import io.holdfast.formats.text.Octets;
-import io.holdfast.server.rollout.restore.DocumentVersion.Property;
+import io.holdfast.server.configuration.change.restore.DocumentVersion.Property;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;

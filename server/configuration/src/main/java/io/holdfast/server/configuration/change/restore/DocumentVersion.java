@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.restore;
+package io.holdfast.server.configuration.change.restore;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.restore;
+package io.holdfast.server.configuration.change.restore;
 
 import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.Dialect;
@@ -6,9 +6,9 @@ import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Value;
-import io.holdfast.server.rollout.restore.DocumentVersion.Property;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.restore.DocumentVersion.Property;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.restore;
+package io.holdfast.server.configuration.change.restore;
 
 import io.holdfast.formats.text.WorkMeter;
 import java.util.ArrayList;

@@ -1,24 +1,22 @@
-package io.holdfast.server.rollout.restore;
+package io.holdfast.server.configuration.change.restore;
 
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Value;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The plan for undoing a published temporary change at its deadline, computed at one revision of
@@ -39,7 +37,7 @@ public record Restore(Map<Key, KeyRestore> keys) {
    */
   public static Restore assuming(
       RolloutReader reader, MvccStore store, Rollout done, Map<Key, Optional<Value>> assumed) {
-    long published = reader.creationOf(KeyRange.single(RolloutKeys.completed(done.draft().id())));
+    long published = reader.publicationOf(done.draft().id());
     PinnedView history = new PinnedView(store, reader.revision(), bytes -> {});
     Map<Key, KeyRestore> keys = new LinkedHashMap<>();
     for (Change change : reader.changes(done.draft())) {
@@ -135,7 +133,6 @@ public record Restore(Map<Key, KeyRestore> keys) {
 
   /** Joins the first ten property names for a message, followed by the number of the others. */
   public static String describe(List<String> names) {
-    return names.stream().limit(NAMES_MAX).map(Texts::shortened).collect(Collectors.joining(", "))
-        + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
+    return Texts.list(names, NAMES_MAX);
   }
 }

@@ -1,21 +1,20 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
-import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
-import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.LayerAlerts;
+import io.holdfast.server.configuration.change.LayerAlerts.Alert;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.machine.Run;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.LayerAlerts;
-import io.holdfast.server.rollout.LayerAlerts.Alert;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.time.Duration;
@@ -31,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Records, lists and clears firing alerts. */
-public final class AlertUseCases {
+public record AlertUseCases(StepRunner steps, Worker urgent) {
   private static final SparseLog WARNINGS =
       SparseLog.of(System.getLogger(AlertUseCases.class.getName()));
   private static final KeyRange ALL = KeyRange.prefix(LayerAlerts.PREFIX);
@@ -63,21 +62,13 @@ public final class AlertUseCases {
    */
   public record Listed(String layer, String user, Alert alert, boolean ignored) {}
 
-  private final StepRunner steps;
-  private final Worker urgent;
-
-  AlertUseCases(StepRunner steps, Worker urgent) {
-    this.steps = steps;
-    this.urgent = urgent;
-  }
-
   /**
    * Stores the firing alerts of a notification and removes the resolved ones. Returns the user's
    * alerts for the layer. It runs with priority, because the abort of a rollout waits for it.
    */
   public CompletionStage<Response<List<Listed>>> report(Requester who, Report report) {
     if (report.ttlSeconds < 0 || report.ttlSeconds > TTL_MAX.toSeconds()) {
-      throw StepRunner.invalid("the time to live of an alert can be up to 7 days");
+      throw Change.invalid("the time to live of an alert can be up to 7 days");
     }
     ApplicationKeys layer = RolloutKeys.parseTarget(report.layer);
     return steps.take(
@@ -173,8 +164,9 @@ public final class AlertUseCases {
     ApplicationKeys application = ApplicationKeys.of(added.layer()).withoutProfile();
     String suffix = LayerAlerts.suffixOf(added.user());
     List<Key> own =
-        stored.reader().keys(ALL).stream()
-            .map(pair -> Key.of(pair.key()))
+        stored
+            .reader()
+            .names(ALL)
             .filter(key -> key.toString().endsWith(suffix))
             .collect(Collectors.toCollection(ArrayList::new));
     Predicate<Key> related = key -> FiringAlerts.belongsTo(key, application);
@@ -183,20 +175,14 @@ public final class AlertUseCases {
             keys.size() >= LAYERS_OF_USER_MAX
                 || keys.stream().filter(related).count() >= LAYERS_OF_APPLICATION_MAX;
     if (isFull.test(own)) {
-      List<Key> expired =
-          own.stream()
-              .filter(
-                  key ->
-                      WorkMeter.part(() -> stored.find(key).flatMap(LayerAlerts::value).isEmpty()))
-              .toList();
+      List<Key> expired = own.stream().filter(stored::hasExpired).toList();
       expired.forEach(key -> transaction.replace(key, Optional.empty()));
       own.removeAll(Set.copyOf(expired));
     }
     if (isFull.test(own)) {
       throw unrecorded(
           added.layer(),
-          new StoreException(
-              EtcdError.INVALID_ROLLOUT,
+          Change.invalid(
               "one user can report alerts for 1,000 layers, and for 32 of one application;"
                   + " clear some with holdfast alert clear"));
     }

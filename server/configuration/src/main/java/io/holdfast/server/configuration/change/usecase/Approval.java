@@ -1,24 +1,25 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
-import io.holdfast.server.member.usecase.NamedLayers;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Identity;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.change.approval.Coverage;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Identity;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.approval.ApprovalRules;
-import io.holdfast.server.rollout.approval.Coverage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the approval rules require of one draft.
@@ -49,7 +51,7 @@ record Approval(
       ApprovalRules all, ApprovedEffects effects, List<Change> changes, Predicate<Key> readable) {
     Set<Key> known = changes.stream().map(Change::key).filter(readable).collect(Collectors.toSet());
     return new Approval(
-        new Coverage(all, Optional.of(effects.reader()), known::contains).addAll(changes).rules(),
+        new Coverage(all, effects.reader(), known::contains).addAll(changes).rules(),
         changes,
         all,
         effects);
@@ -89,7 +91,9 @@ record Approval(
       needs.add("must be " + OF_READER);
     }
     String prefix = Texts.shortened(rules.get(0).prefix());
-    return "must be approved by someone other than its author, because "
+    return "must be approved by "
+        + (required() > 1 ? required() + " users" : "someone")
+        + " other than its author, because "
         + (rules.get(0).isImplied()
             ? "a protected profile reads the shared layer " + prefix
             : "of the rule on " + prefix)
@@ -147,7 +151,10 @@ record Approval(
     Map<String, List<Change>> byLayer = new TreeMap<>();
     for (Change change : changes) {
       if (!reviewer.mayChange(List.of(change))) {
-        String layer = rollout.layerOf(change.key().toString());
+        String layer =
+            change.newList().isPresent()
+                ? "all layers of the application"
+                : rollout.layerOf(change.key().toString());
         byLayer.computeIfAbsent(layer, first -> new ArrayList<>()).add(change);
       }
     }
@@ -165,14 +172,12 @@ record Approval(
 
   /** Returns why a user cannot approve or reject a draft, or empty if they can. */
   Optional<String> objection(Permissions reviewer, Rollout rollout) {
-    return objection(reviewer, rollout, rollout.draft().writtenBy());
-  }
-
-  /** Returns why a user cannot approve what {@code author} has requested, or empty if they can. */
-  Optional<String> objection(Permissions reviewer, Rollout rollout, Identity author) {
-    Optional<String> objection = objectionToUser(reviewer, author, "draft, or reject it");
-    if (objection.isPresent()) {
-      return objection;
+    Identity author = rollout.draft().writtenBy();
+    if (reviewer.user().isEmpty() || author.name().isEmpty()) {
+      return Optional.of("the author and the approver must both be authenticated users");
+    }
+    if (author.couldBe(reviewer.caller())) {
+      return Optional.of("the author cannot approve their own draft, or reject it");
     }
     if (!approvesForReaders(reviewer)) {
       return Optional.of("the approver must be " + OF_READER);
@@ -193,23 +198,6 @@ record Approval(
                   .map(Texts::shortened)
                   .collect(Collectors.joining(" and ")));
     }
-    return objectionToRoles(reviewer, rules);
-  }
-
-  /**
-   * Returns why a reviewer does not count as the second user that an approval needs, or empty if
-   * they do.
-   */
-  static Optional<String> objectionToUser(Permissions reviewer, Identity author, String subject) {
-    if (reviewer.user().isEmpty() || author.name().isEmpty()) {
-      return Optional.of("the author and the approver must both be authenticated users");
-    }
-    return author.couldBe(reviewer.caller())
-        ? Optional.of("the author cannot approve their own " + subject)
-        : Optional.empty();
-  }
-
-  static Optional<String> objectionToRoles(Permissions reviewer, List<ApprovalRule> rules) {
     return missingRole(rules, reviewer.auth(), reviewer.caller())
         .map(role -> "the approver needs the role " + Texts.shortened(role));
   }
@@ -218,9 +206,39 @@ record Approval(
    * Whether the draft needs an approval and has none. An approval does not suffice if the rules now
    * require a role that they did not require when it was given.
    */
-  private boolean wasNeverGiven(Draft draft) {
-    return !rules.isEmpty()
-        && (draft.approver().isEmpty() || !draft.approverRoles().containsAll(roles()));
+  private boolean wasNeverGiven(Rollout draft) {
+    return isShortOf(
+        draft.timeline().approvals().stream()
+            .filter(one -> one.roles().containsAll(roles()))
+            .count());
+  }
+
+  private boolean isShortOf(long approvals) {
+    return approvals < required();
+  }
+
+  /** Returns how many approvers the strictest rule requires. */
+  int required() {
+    return rules.stream()
+        .flatMap(rule -> rule.stored().stream())
+        .mapToInt(rule -> rule.policy().approvers())
+        .max()
+        .orElse(0);
+  }
+
+  /** Returns the approvals that would count if the draft still had its approved effect. */
+  private Stream<Event> valid(AuthState auth, Rollout draft) {
+    return draft.timeline().approvals().stream()
+        .filter(one -> rules.isEmpty() || objectionToApprover(auth, draft, one).isEmpty());
+  }
+
+  List<String> approvers(AuthState auth, Rollout draft) {
+    return valid(auth, draft).map(Event::user).toList();
+  }
+
+  boolean isGivenBy(Permissions reviewer, Rollout draft) {
+    return valid(reviewer.auth(), draft).anyMatch(one -> reviewer.is(one.actor()))
+        && !isOutdated(draft);
   }
 
   boolean isMissing(AuthState auth, Rollout rollout) {
@@ -232,12 +250,15 @@ record Approval(
    * approved.
    */
   boolean isOutdated(Rollout rollout) {
-    return !rollout.draft().approver().isEmpty() && !effects.isAsApproved(rollout, this);
+    return !rollout.timeline().approvals().isEmpty() && !effects.isAsApproved(rollout, this);
   }
 
   private String whyOutdated(Rollout rollout) {
     return "the approval by "
-        + Texts.shortened(rollout.draft().approver())
+        + Texts.shortened(
+            rollout.timeline().approvals().stream()
+                .map(Event::user)
+                .collect(Collectors.joining(" and ")))
         + (effects.isRecorded(rollout)
             ? " has ended, because other changes have altered what the draft does"
             : " has ended, because an earlier release stored it, and its layers have been written since");
@@ -248,8 +269,7 @@ record Approval(
    * is valid only while the approver still has the required roles and permissions.
    */
   boolean lacksApprover(AuthState auth, Rollout rollout) {
-    return wasNeverGiven(rollout.draft())
-        || (!rules.isEmpty() && objectionToApprover(auth, rollout).isPresent());
+    return isShortOf(valid(auth, rollout).count());
   }
 
   /**
@@ -257,38 +277,28 @@ record Approval(
    * has none.
    */
   Optional<String> whyInvalid(AuthState auth, Rollout rollout) {
-    Draft draft = rollout.draft();
     if (isOutdated(rollout)) {
       return Optional.of(whyOutdated(rollout));
     }
-    if (draft.approver().isEmpty() || !lacksApprover(auth, rollout)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "the approval by "
-            + Texts.shortened(draft.approver())
-            + " no longer counts, because "
-            + objectionToApprover(auth, rollout)
-                .orElse("the rules now require a role that they did not require then"));
-  }
-
-  /**
-   * Returns the rollout as clients see it, which is without an approval that would not let it
-   * start. A rollout that has already run keeps the name of an approver who has lost the role or
-   * the permissions since, because the name is part of its history.
-   */
-  Rollout withValidApproval(AuthState auth, Rollout rollout) {
-    boolean invalid =
-        rollout.state() == Rollout.State.DRAFT
-            ? whyInvalid(auth, rollout).isPresent()
-            : isOutdated(rollout);
-    return invalid ? rollout.with(rollout.draft().withoutApproval()) : rollout;
+    return rollout.timeline().approvals().stream()
+        .filter(any -> lacksApprover(auth, rollout))
+        .flatMap(
+            one ->
+                objectionToApprover(auth, rollout, one)
+                    .map(
+                        why ->
+                            "the approval by "
+                                + Texts.shortened(one.user())
+                                + " no longer counts, because "
+                                + why)
+                    .stream())
+        .findFirst();
   }
 
   /** Returns why the user who approved a draft could not do so now, or empty if they could. */
-  private Optional<String> objectionToApprover(AuthState auth, Rollout rollout) {
+  private Optional<String> objectionToApprover(AuthState auth, Rollout rollout, Event given) {
     Draft draft = rollout.draft();
-    Optional<Caller> known = draft.approval().caller(auth, draft.approver());
+    Optional<Caller> known = given.signature().caller(auth, given.user());
     if (known.isEmpty()) {
       return Optional.of("that user was deleted or has a new password");
     }
@@ -304,9 +314,11 @@ record Approval(
     if (!approvesForReaders(permissions)) {
       return Optional.of("that user is not " + OF_READER);
     }
-    return missingLayers(permissions, rollout).isEmpty()
-        ? Optional.empty()
-        : Optional.of("that user lacks read or write permission on a protected layer");
+    if (!missingLayers(permissions, rollout).isEmpty()) {
+      return Optional.of("that user lacks read or write permission on a protected layer");
+    }
+    return Optional.of("the rules now require a role that they did not require then")
+        .filter(any -> !given.roles().containsAll(roles()));
   }
 
   /**
@@ -314,8 +326,8 @@ record Approval(
    * no longer the approved ones, or if a rule was added since that the approval does not satisfy.
    */
   boolean isMissingSinceStart(AuthState auth, Rollout active) {
-    return !active.start().emergency()
-        && (wasNeverGiven(active.draft())
+    return active.timeline().skippedApproval().isEmpty()
+        && (wasNeverGiven(active)
             || (hasRuleNewerThan(active.draft()) && lacksApprover(auth, active))
             || isOutdated(active));
   }

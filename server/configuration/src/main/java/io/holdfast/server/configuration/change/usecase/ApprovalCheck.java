@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import com.google.common.collect.Iterables;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -12,6 +12,16 @@ import io.holdfast.server.apply.RequestRules;
 import io.holdfast.server.apply.WriteCost;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.change.approval.DocumentWrite;
+import io.holdfast.server.configuration.change.approval.WrittenKeys;
+import io.holdfast.server.configuration.model.Lifecycle;
+import io.holdfast.server.configuration.model.NamedLayers;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.ClientWork;
@@ -22,35 +32,25 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.CommittedRevision;
 import io.holdfast.server.mvcc.Event;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.approval.ApprovalRules;
-import io.holdfast.server.rollout.approval.DocumentWrite;
-import io.holdfast.server.rollout.approval.WrittenKeys;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.Preview.Finding;
-import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.service.WriteFinding;
+import io.holdfast.server.service.WriteFinding.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 
 /**
  * Refuses direct writes to keys that require approval, and to the keys that hold drafts and rules,
@@ -71,6 +71,9 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   private final ClientWork work;
   private final RecordIndex records;
   private volatile ApprovalRules rules;
+
+  /** The rules that any thread has read last. They may be newer than {@code rules}. */
+  private StoredRules lastRead;
 
   /**
    * Whether the Raft entries being applied may change an approval rule or a list of shared layers.
@@ -156,7 +159,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
       covering.addAll(all.coveringName(keys));
       if (isReserved(caller, keys, all) && CompanionKey.owner(keys.start()).isEmpty()) {
         preview.add(
-            new Finding(
+            new WriteFinding(
                 Kind.RESERVED_KEY,
                 !skips(request.requester(), guarded, preview),
                 Key.of(keys.start()).toString(),
@@ -190,7 +193,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
       WritePreview preview) {
     for (ApprovalRule rule : covering) {
       boolean refusal = publishes && !skips(who, guarded, preview);
-      preview.add(new Finding(Kind.APPROVAL, refusal, rule.prefix(), "", causeOf(rule)));
+      preview.add(new WriteFinding(Kind.APPROVAL, refusal, rule.prefix(), "", causeOf(rule)));
     }
   }
 
@@ -219,7 +222,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
 
   private static List<KeyRange> guardedKeys(Approval approval) {
     return approval.changes().stream()
-        .map(change -> KeyRange.single(change.key()))
+        .map(change -> Permissions.guarding(change.key()))
         .filter(approval.all()::concerns)
         .toList();
   }
@@ -251,10 +254,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
               }
               return proceed(request.onlyIf(verdict.overrides()), verdict.conditions(), next)
                   .exceptionallyCompose(
-                      failure ->
-                          StepRunner.isOvertaken(failure)
-                              ? CompletableFuture.completedStage(Optional.empty())
-                              : CompletableFuture.failedStage(failure))
+                      StoreErrors.replacing(EtcdError.PRECONDITION_FAILED, Optional.empty()))
                   .thenCompose(
                       done ->
                           done.map(CompletableFuture::completedStage)
@@ -313,8 +313,22 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
     return emergencies.wouldAdmit(who, guardedKeys(approval));
   }
 
+  /**
+   * Describes the rules whose approvers need a role. Those of an application that is being deleted
+   * are left out, because the deletion removes its roles before its rules.
+   */
+  public List<String> rulesNaming(String role) {
+    List<ApplicationKeys> deleted =
+        PinnedView.retrying(() -> Lifecycle.beingDeleted(PinnedView.of(member.store())));
+    return rules().all().stream()
+        .filter(rule -> rule.approverRole().equals(role))
+        .filter(rule -> deleted.stream().noneMatch(one -> one.isOwn(rule.prefix())))
+        .map(rule -> "approval rule " + rule.prefix())
+        .toList();
+  }
+
   ApprovalRules rules() {
-    return rulesChanging ? readRules(member.store()) : rules;
+    return rulesChanging ? readChanges() : rules;
   }
 
   /**
@@ -357,22 +371,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   private static boolean concerns(ApprovalRules all, Operation write) {
-    return writesAny(write, keys -> RESERVED.overlaps(keys) || all.concerns(keys));
-  }
-
-  private static boolean writesAny(Operation write, Predicate<KeyRange> matches) {
-    if (write instanceof Command.Txn txn) {
-      for (List<Operation> branch : List.of(txn.success(), txn.failure())) {
-        for (Operation inner : branch) {
-          if (writesAny(inner, matches)) {
-            return true;
-          }
-        }
-      }
-    } else if (write instanceof Command.Put || write instanceof Command.DeleteRange) {
-      return matches.test(keysOf(write));
-    }
-    return false;
+    return WrittenKeys.anyMatch(write, keys -> RESERVED.overlaps(keys) || all.concerns(keys));
   }
 
   private static KeyRange keysOf(Operation write) {
@@ -460,7 +459,8 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   @Override
   public void executing(Command command) {
     if (command instanceof Operation write
-        && writesAny(write, keys -> RULES.overlaps(keys) || NamedLayers.RECORDS.overlaps(keys))) {
+        && WrittenKeys.anyMatch(
+            write, keys -> RULES.overlaps(keys) || NamedLayers.RECORDS.overlaps(keys))) {
       rulesChanging = true;
     }
   }
@@ -469,7 +469,7 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   public void batchApplied(List<CommittedRevision> committed) {
     for (CommittedRevision revision : committed) {
       if (revision.isLarge() || changesRules(revision.events())) {
-        stateReplaced(member.store());
+        rules = readChanges();
         break;
       }
     }
@@ -487,19 +487,14 @@ public final class ApprovalCheck implements AppliedListener, WriteCheck {
   }
 
   @Override
-  public void stateReplaced(MvccStore store) {
-    rules = readRules(store);
+  public synchronized void stateReplaced(MvccStore store) {
+    lastRead = PinnedView.retrying(() -> StoredRules.read(PinnedView.of(store)));
+    rules = lastRead.index();
   }
 
-  private static ApprovalRules readRules(MvccStore store) {
-    return PinnedView.retrying(
-        () -> {
-          RolloutReader reader = new RolloutReader(PinnedView.of(store));
-          List<ApprovalRule> all = reader.rules();
-          return new ApprovalRules(
-              all,
-              all.isEmpty() ? Map.of() : new NamedLayers(reader.view()).all(),
-              reader.revision());
-        });
+  /** Synchronized, so that the threads that need the same change index it only once. */
+  private synchronized ApprovalRules readChanges() {
+    lastRead = PinnedView.retrying(() -> lastRead.at(PinnedView.of(member.store())));
+    return lastRead.index();
   }
 }

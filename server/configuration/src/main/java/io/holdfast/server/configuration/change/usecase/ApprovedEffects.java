@@ -1,31 +1,32 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import com.google.common.collect.Sets;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.change.approval.DraftEffect;
+import io.holdfast.server.configuration.change.approval.DraftEffect.Interference;
+import io.holdfast.server.configuration.change.approval.DraftEffect.Verdict;
+import io.holdfast.server.configuration.change.approval.RecordedEffect;
+import io.holdfast.server.configuration.change.approval.WrittenKeys;
+import io.holdfast.server.configuration.model.StoredJson;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.approval.ApprovalRules;
-import io.holdfast.server.rollout.approval.DraftEffect;
-import io.holdfast.server.rollout.approval.DraftEffect.Interference;
-import io.holdfast.server.rollout.approval.DraftEffect.Verdict;
-import io.holdfast.server.rollout.approval.RecordedEffect;
-import io.holdfast.server.rollout.approval.WrittenKeys;
 import io.holdfast.server.undo.UndoEntry;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,7 +58,7 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
   private DraftEffect effect(
       Rollout rollout, Approval approval, StoreView view, List<Change> changes) {
     return new DraftEffect(
-        steps.effects().get(), view, rollout.place(), changes, approval.rules(), approval.all());
+        steps.effects(), view, rollout.place(), changes, approval.rules(), approval.all());
   }
 
   /**
@@ -66,7 +67,7 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
    * changed.
    */
   byte[] record(Rollout rollout, Approval approval) {
-    return effect(rollout, approval).record().toBytes();
+    return StoredJson.write(effect(rollout, approval).record());
   }
 
   /**
@@ -149,7 +150,7 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Whether a user has written directly, without a rollout, to the base layer or a shared layer of
+   * Whether a user has written, without an approved rollout, to the base layer or a shared layer of
    * the draft's applications since the draft was created.
    */
   boolean hasWrittenSince(Rollout draft, String user) {
@@ -170,13 +171,21 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
               entry -> {
                 if (entry.firstRevision() > created
                     && entry.user().equals(user)
-                    && (entry.annotation().origin().isEmpty()
-                        || SkippedApproval.isDirect(entry.annotation()))) {
+                    && !isReviewed(owner, entry.firstRevision())) {
                   own.add(entry);
                 }
               });
     }
     return !own.isEmpty();
+  }
+
+  /** Whether a revision has published an approved rollout, or restored a temporary one. */
+  private boolean isReviewed(ApplicationKeys owner, long revision) {
+    return steps
+        .index()
+        .changing(reader, owner)
+        .filter(one -> one.reviewed() || one.purpose().kind() == Purpose.Kind.RESTORE)
+        .anyMatch(one -> reader.publicationOf(one.draftId()) == revision);
   }
 
   /**
@@ -192,7 +201,7 @@ record ApprovedEffects(StepRunner steps, RolloutReader reader) {
 
   /** Whether a rollout is in progress on the basis of an approval, and not as an emergency. */
   static boolean isApproved(Rollout active) {
-    return active.isActive() && !active.start().emergency() && !active.draft().approver().isEmpty();
+    return active.isActive() && !active.timeline().approvals().isEmpty();
   }
 
   /**

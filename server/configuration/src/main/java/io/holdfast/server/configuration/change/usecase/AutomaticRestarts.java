@@ -1,20 +1,20 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.Reach;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.change.machine.RestartQueue;
+import io.holdfast.server.configuration.change.machine.Restarts;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.machine.Step;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.RestartQueue;
-import io.holdfast.server.rollout.machine.Restarts;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.machine.Step;
-import io.holdfast.server.rollout.machine.Turn;
 import io.holdfast.server.service.Requester;
 import java.util.List;
 import java.util.Optional;
@@ -27,32 +27,6 @@ import java.util.stream.Collectors;
  * rollouts from restarting the same instance.
  */
 record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
-  /**
-   * The text with which a completed rollout's {@code reason} begins if a user has stopped its
-   * restarts.
-   */
-  static final String STOPPED = "its restarts were stopped";
-
-  static final String FAILED = "no further instance is restarted: ";
-
-  /** Returns why the restarts after a rollout's end have failed, or were stopped. */
-  static Optional<String> failureOf(Rollout rollout) {
-    String reason = rollout.reason();
-    int failure = reason.lastIndexOf(FAILED);
-    if (failure >= 0 && rollout.run().turn().phase() == Turn.Phase.ENDED) {
-      return Optional.of(reason.substring(failure + FAILED.length()));
-    }
-    return Optional.of(reason).filter(text -> text.startsWith(STOPPED));
-  }
-
-  /**
-   * Replaces the part of a rollout's reason that says why its restarts failed, because that can
-   * name instances.
-   */
-  static String withoutNames(String reason, String replacement) {
-    int failure = reason.indexOf(FAILED);
-    return failure < 0 ? reason : reason.substring(0, failure) + FAILED + replacement;
-  }
 
   /**
    * Fails while a rollout is restarting instances. Its record holds the state of the restarts, so
@@ -68,8 +42,7 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
 
   /**
    * Returns the wanted options, but turns automatic restarts off if none of the running instances
-   * can be asked to exit. Without that option, the rollout's record is stored in an older format,
-   * which earlier releases can read.
+   * can be asked to exit.
    */
   Run.Options effective(Run.Options wanted, Rollout draft) {
     return wanted.exits() == Run.Exits.NONE
@@ -143,8 +116,7 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
     return steps.index().driven(reader).stream()
         .filter(one -> one.restart() && !one.name().equals(own.name()))
         .filter(one -> one.reach().mayShareInstancesWith(own.reach()))
-        .flatMap(one -> reader.find(one.name()).stream())
-        .map(Stored::rollout)
+        .flatMap(reader::rolloutOf)
         .toList();
   }
 
@@ -157,15 +129,15 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
   /**
    * Returns the purpose of a rollout's restarts in its current state. A rollout in progress
    * restarts instances to advance its stages. After a rollback, or after completing without stages,
-   * it restarts them so that they load the stored values. In the latter case, a non-empty {@code
-   * reason} in the rollout means that the restarts were stopped, and the result is {@code NONE}.
+   * it restarts them so that they load the stored values. Once those restarts are stopped, the
+   * result is {@code NONE}.
    */
   static Restarts.Purpose purposeOf(Rollout rollout) {
     return switch (rollout.state()) {
       case ACTIVE -> Restarts.Purpose.STAGES;
       case ROLLED_BACK -> Restarts.Purpose.STORED_VALUES;
       case DRAFT, COMPLETED ->
-          rollout.run().restartsAfterWrite() && rollout.reason().isEmpty()
+          rollout.run().restartsAfterWrite() && !rollout.timeline().hasStoppedRestarts()
               ? Restarts.Purpose.STORED_VALUES
               : Restarts.Purpose.NONE;
     };
@@ -238,14 +210,11 @@ record AutomaticRestarts(StepRunner steps, RolloutReader reader) {
   StepRunner.Attempt<Rollout> end(Requester starter, Stored stored, String failure) {
     Rollout rollout = stored.rollout();
     Run run = rollout.run();
-    String reason =
-        rollout.reason()
-            + (failure.isEmpty() || rollout.reason().isEmpty() ? "" : "; ")
-            + (failure.isEmpty() ? "" : FAILED + failure);
+    Rollout ended = rollout.at(run.with(run.turn().ended()), rollout.updatedMillis());
     Rollout next =
-        rollout
-            .at(run.with(run.turn().ended()), rollout.updatedMillis())
-            .ended(rollout.state(), reason, rollout.updatedMillis());
+        failure.isEmpty()
+            ? ended
+            : ended.with(Event.of(Event.Kind.RESTARTS_FAILED, "", steps.nowMillis(), failure));
     return steps
         .withReserve()
         .write(

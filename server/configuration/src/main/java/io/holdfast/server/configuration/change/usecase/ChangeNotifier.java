@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.mvcc.CommittedRevision;

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.error.Causes;

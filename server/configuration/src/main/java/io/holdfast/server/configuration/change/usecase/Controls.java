@@ -1,29 +1,29 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
-import io.holdfast.server.apply.Command;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Signature;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.approval.DraftEffect.Verdict;
+import io.holdfast.server.configuration.change.machine.Findings;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.change.machine.Progression;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.machine.Stage;
+import io.holdfast.server.configuration.change.machine.Step;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.model.InstanceReports;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.usecase.InstanceReports;
-import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Signature;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.approval.DraftEffect.Verdict;
-import io.holdfast.server.rollout.machine.Findings;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.Progression;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.machine.Stage;
-import io.holdfast.server.rollout.machine.Step;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import java.util.Collections;
@@ -34,84 +34,152 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Starts, pauses, promotes and aborts rollouts. */
-record Controls(StepRunner steps) {
+record Controls(StepRunner steps, RolloutReader reader) {
   private static final long DEFAULT_REPORT_TIMEOUT_MILLIS = 30_000;
   private static final long DEFAULT_START_TIMEOUT_MILLIS = 300_000;
   private static final long TIMEOUT_MILLIS_MIN = 1_000;
   private static final long TIMEOUT_MILLIS_MAX = 3_600_000;
   private static final int REASON_CHARS_MAX = 500;
 
+  /** How a user wants a draft to be published. A timeout of 0 stands for the default. */
+  record Wanted(List<Stage> stages, long reportTimeoutMillis, Run.Options options) {
+    static final Wanted AT_ONCE = new Wanted(List.of(), 0, Run.Options.NONE);
+  }
+
   StepRunner.Attempt<Rollout> start(
-      RolloutReader reader,
-      Requester who,
-      Name name,
-      List<Stage> stages,
-      long timeoutMillis,
-      Run.Options options,
-      WritePriority priority) {
-    long reportMillis = timeout("report", timeoutMillis, DEFAULT_REPORT_TIMEOUT_MILLIS);
-    Run.Options wanted = checked(options, stages);
+      Requester who, Name name, Wanted wanted, WritePriority priority) {
+    long reportMillis =
+        timeout("report", wanted.reportTimeoutMillis(), DEFAULT_REPORT_TIMEOUT_MILLIS);
+
     Permissions permissions = steps.permissions(who.caller());
     Stored stored = steps.lookup(reader, permissions).find(name, Rollout::canStart);
-    Rollout draft = stored.rollout();
-    if (!draft.canStart()) {
-      throw StepRunner.wrongState(draft, "only a draft or a rolled-back rollout can be started");
-    }
-    List<Change> changes = reader.changes(draft.draft());
-    permissions.checkChanges(changes);
-    // Work out which applications the draft affects. A draft that was created by an earlier
-    // Holdfast release does not store that.
-    draft = reader.withUsers(WideDrafts.withReach(reader, who, draft, changes));
-    requireNotRejected(draft);
-    Run run = Run.of(steps.newId(), stages, reportMillis, optionsOf(reader, draft, stages, wanted));
-    Transaction writing = new Transaction(reader).changeAll(changes);
-    Command.Txn checked = writing.build();
+    List<Change> changes = changesToStart(permissions, stored.rollout());
+    // A draft of an earlier release does not store which applications it affects.
+    Rollout draft = reader.withUsers(WideDrafts.withReach(reader, who, stored.rollout(), changes));
     Approval approval = steps.approval(reader, changes);
+    List<Stage> required =
+        who.has(Exemption.DELETION)
+            ? List.of()
+            : RuleStages.of(draft, approval).required(reader, draft);
+    boolean imposed = !required.isEmpty() && !who.has(Exemption.EMERGENCY);
+    List<Stage> stages = imposed ? Stage.including(required, wanted.stages()) : wanted.stages();
+    Run.Options options =
+        checked(wanted.options(), stages).withLenience(imposed && wanted.stages().isEmpty());
     Verdict verdict = verdictOn(who, draft, approval, stages);
     new TemporaryChanges(steps, reader).requireRoom(draft, approval);
-    boolean emergency = !verdict.same();
-    if (emergency) {
+    Optional<Event.Kind> skipped = Optional.empty();
+    if (!verdict.same()) {
       permissions = withoutApproval(who, draft, approval);
-      draft = draft.with(draft.draft().withoutApproval());
+      skipped = Optional.of(Event.Kind.APPROVAL_SKIPPED);
+    } else if (!required.isEmpty() && !imposed) {
+      permissions = withoutStages(who, draft, approval);
+      skipped = Optional.of(Event.Kind.STAGES_SKIPPED);
     }
     boolean override =
         who.has(Exemption.SCHEMA_OVERRIDE)
             && permissions.mayOverrideSchemas(reader.resolve(draft.place()));
     Requester elevated = permissions.elevated(who, override);
     long now = steps.nowMillis();
-    Signature signature = Signature.of(permissions.auth(), who.caller());
-    Rollout.Start start = new Rollout.Start(permissions.user(), now, override, false, signature);
     Rollout started =
-        draft.started(emergency ? start.skipping(Emergencies.skipOf(who)) : start, run);
-    Transaction transaction = stages.isEmpty() ? writing : new Transaction(reader);
-    approval.underRules(draft, transaction);
-    transaction.onlyIf(approval.effects().unchanged(draft, verdict.layers()));
-    String unreached = reportUnreached(reader, who, started);
-    Restarting restarting = new Restarting(steps, reader);
-    boolean detached = restarting.detach(stored.rollout(), transaction).isPresent();
-    if (stages.isEmpty()) {
-      started =
-          restarting.afterWrite(
-              started.ended(Rollout.State.COMPLETED, unreached, now), transaction);
-      transaction.markCompleted(draft.draft());
-      warnIfUnread(reader, who, draft);
-      transaction.store(started, stored.modRevision());
-    } else {
-      boolean despiteAlerts = who.has(Exemption.FIRING_ALERTS);
-      elevated =
-          new FiringAlerts(steps, reader).admit(elevated, started, despiteAlerts, transaction);
-      WideDrafts.admit(reader, started, transaction);
-      Rollout delivering = withFirstInstances(reader, started, detached, transaction);
-      transaction.activate(delivering).store(delivering, stored.modRevision());
-    }
-    // A staged rollout may not start in a full store, where its instances could not write reports.
-    StepRunner writer = stages.isEmpty() ? steps.withReserve() : steps;
+        draft.started(
+            new Rollout.Start(
+                permissions.user(), now, override, Signature.of(permissions.auth(), who.caller())),
+            Run.of(steps.newId(), stages, reportMillis, optionsOf(draft, stages, options)));
+    started =
+        skipped.map(kind -> Emergencies.event(kind, who, now)).map(started::with).orElse(started);
     StepRunner.Attempt<Rollout> write =
-        writer.write(StepRunner.publishing(elevated, started), transaction, started);
+        publish(
+            elevated,
+            who,
+            new Stored(started, stored.modRevision()),
+            stored.rollout(),
+            approval,
+            verdict);
     return steps.ifValid(
         who,
-        checked,
+        reader,
+        Publication.ofValues(draft, changes),
         verdict.layers().isEmpty() ? write : priority.forNextAttempt(write, draft.target()));
+  }
+
+  /** Returns the write that publishes a started draft at once, or begins its first stage. */
+  private StepRunner.Attempt<Rollout> publish(
+      Requester elevated,
+      Requester who,
+      Stored next,
+      Rollout before,
+      Approval approval,
+      Verdict verdict) {
+    Rollout started = next.rollout();
+    boolean atOnce = started.run().stages().isEmpty();
+    Transaction writing =
+        new Publication(steps, reader).writes(elevated, started, approval.changes());
+    Transaction transaction = atOnce ? writing : new Transaction(reader);
+    approval
+        .underRules(started, transaction)
+        .onlyIf(approval.effects().unchanged(started, verdict.layers()));
+    Restarting restarting = new Restarting(steps, reader);
+    boolean detached = restarting.detach(before, transaction).isPresent();
+    if (atOnce) {
+      Rollout completed =
+          restarting.afterWrite(started.completed("", started.updatedMillis()), transaction);
+      warnIfUnread(who, started);
+      transaction.markCompleted(started.draft()).store(completed, next.modRevision());
+      return steps
+          .withReserve()
+          .write(StepRunner.publishing(elevated, completed), transaction, completed);
+    }
+    Requester admitted =
+        new FiringAlerts(steps, reader)
+            .admit(elevated, started, who.has(Exemption.FIRING_ALERTS), transaction);
+    WideDrafts.admit(reader, started, transaction);
+    Rollout delivering = withFirstInstances(started, detached, transaction);
+    transaction.activate(delivering).store(delivering, next.modRevision());
+    // A staged rollout may not start in a full store, where its instances could not write reports.
+    return steps.write(StepRunner.publishing(admitted, started), transaction, started);
+  }
+
+  private Permissions withoutStages(Requester who, Rollout rollout, Approval approval) {
+    String cause =
+        "an approval rule requires the stages of "
+            + rollout.title()
+            + "; wait for them, or use --emergency";
+    return steps.permissions(
+        steps
+            .gate()
+            .despite(who, approval, new StoreException(EtcdError.APPROVAL_REQUIRED, cause)));
+  }
+
+  /**
+   * Returns a draft's changes, or throws if this user cannot start it, whatever its approval is.
+   */
+  private List<Change> changesToStart(Permissions permissions, Rollout draft) {
+    if (!draft.canStart()) {
+      throw StepRunner.wrongState(draft, "only a draft or a rolled-back rollout can be started");
+    }
+    List<Change> changes = reader.changes(draft.draft());
+    // Keeping a temporary change writes no key, so its approver needs no further permission.
+    if (!draft.is(Purpose.Kind.KEEP)
+        || draft.timeline().approvals().stream().noneMatch(one -> permissions.is(one.actor()))) {
+      permissions.checkChanges(changes);
+    }
+    draft
+        .timeline()
+        .rejection()
+        .ifPresent(
+            one -> {
+              throw new StoreException(
+                  EtcdError.ROLLOUT_STATE,
+                  draft.title()
+                      + " was rejected by "
+                      + Texts.shortened(one.user())
+                      + ": "
+                      + Texts.shortened(one.detail())
+                      + "; replace it, or have it approved");
+            });
+    StepRunner.requireRoomForEvent(draft);
+    new Publication(steps, reader).requirePossible(draft, changes);
+    return changes;
   }
 
   /**
@@ -119,8 +187,7 @@ record Controls(StepRunner steps) {
    * Normally they are derived from {@code wanted}. The exception is a revert that was created with
    * restarts and is started without stages: it keeps the options that it was created with.
    */
-  private Run.Options optionsOf(
-      RolloutReader reader, Rollout draft, List<Stage> stages, Run.Options wanted) {
+  private Run.Options optionsOf(Rollout draft, List<Stage> stages, Run.Options wanted) {
     return stages.isEmpty() && draft.run().restartsAfterWrite()
         ? draft.run().options()
         : new AutomaticRestarts(steps, reader).effective(wanted, draft);
@@ -149,6 +216,9 @@ record Controls(StepRunner steps) {
             EtcdError.ROLLOUT_STATE, draft.title() + ": " + Approval.DISTURBED);
       }
     }
+    if (!stages.isEmpty() && draft.is(Purpose.Kind.KEEP)) {
+      throw Change.invalid("the instances have its values already; start it without stages");
+    }
     if (!stages.isEmpty() && (approved || who.has(Exemption.EMERGENCY))) {
       layers.addAll(effects.requireNoneAltered(draft, approval.changes(), permissions));
     }
@@ -156,47 +226,16 @@ record Controls(StepRunner steps) {
   }
 
   /**
-   * Warns about running instances that should read a changed shared layer but do not.
-   *
-   * <p>For a rollout without stages or restarts, it returns the warning, which is then stored in
-   * the rollout's {@code reason} field. For any other, it sends the warning to the client and
-   * returns an empty string. In a rollout with restarts, a non-empty {@code reason} would mean that
-   * the restarts were stopped.
-   */
-  private static String reportUnreached(RolloutReader reader, Requester who, Rollout started) {
-    Optional<String> unreached = reader.unreachedBy(started);
-    if (started.run().stages().isEmpty() && !started.run().restartsAfterWrite()) {
-      return unreached.orElse("");
-    }
-    unreached.ifPresent(text -> who.notes().accept("accepted, but " + text));
-    return "";
-  }
-
-  /**
    * Warns the caller if no running instance reads the changed layers. A draft that is published
    * without stages would otherwise succeed with no sign of that.
    */
-  private void warnIfUnread(RolloutReader reader, Requester who, Rollout draft) {
-    boolean mayKnow = steps.permissions(who.caller()).mayWriteLayers(draft);
+  private void warnIfUnread(Requester who, Rollout draft) {
+    boolean mayKnow =
+        steps.permissions(who.caller()).mayWriteLayers(draft) && draft.is(Purpose.Kind.KEYS);
     if (mayKnow && !new InstanceReports(reader.view()).mayHaveAnyIn(draft.reach())) {
-      List<String> layers = draft.isWide() ? draft.draft().reached() : draft.draft().layers();
+      List<String> layers = draft.changedLayers();
       who.notes()
-          .accept(
-              "accepted, but no running instance reports that it reads "
-                  + Texts.keys(layers.stream().map(Key::of).toList()));
-    }
-  }
-
-  private static void requireNotRejected(Rollout draft) {
-    if (draft.draft().isRejected()) {
-      throw new StoreException(
-          EtcdError.ROLLOUT_STATE,
-          draft.title()
-              + " was rejected by "
-              + Texts.shortened(draft.draft().rejection().user())
-              + ": "
-              + Texts.shortened(draft.draft().rejection().message())
-              + "; replace it, or have it approved");
+          .accept("accepted, but no running instance reports that it reads " + Texts.keys(layers));
     }
   }
 
@@ -205,16 +244,21 @@ record Controls(StepRunner steps) {
    * leader need not read all reports again. The caller's response still shows the rollout before
    * this selection.
    */
-  private Rollout withFirstInstances(
-      RolloutReader reader, Rollout started, boolean detached, Transaction transaction) {
-    List<Instance> eligible = eligibleInstances(reader, started);
+  private Rollout withFirstInstances(Rollout started, boolean detached, Transaction transaction) {
+    List<Instance> eligible = eligibleInstances(started);
     Run admitted =
         started.run().options().restart()
             ? new AutomaticRestarts(steps, reader).admit(started, eligible, detached, transaction)
             : started.run();
     Run begun = admitted.begun(Instance.countStaying(eligible));
-    if (Progression.next(begun, eligible, Map.of(), Progression.Elapsed.NONE)
-        instanceof Step.Proceed first) {
+    Step step = Progression.next(begun, eligible, Map.of(), Progression.Elapsed.NONE);
+    if (step instanceof Step.CountErrors count) {
+      // The instances must answer before the caller begins to restart them.
+      Rollout asking = started.at(count.run(), started.updatedMillis());
+      transaction.requestErrors(asking, count.asked());
+      return asking;
+    }
+    if (step instanceof Step.Proceed first) {
       Rollout delivering = started.at(first.run(), started.updatedMillis());
       transaction.assign(delivering, first.assigned());
       return delivering;
@@ -223,6 +267,9 @@ record Controls(StepRunner steps) {
   }
 
   private Permissions withoutApproval(Requester who, Rollout rollout, Approval approval) {
+    if (rollout.is(Purpose.Kind.KEEP) && who.has(Exemption.EMERGENCY)) {
+      DeadlineSteps.requirePrivilege(steps.permissions(who.caller()));
+    }
     Optional<String> invalid = approval.whyInvalid(steps.permissions(who.caller()).auth(), rollout);
     String detail =
         invalid.map(reason -> reason + "; ").orElse("")
@@ -237,24 +284,24 @@ record Controls(StepRunner steps) {
 
   private static long timeout(String which, long millis, long defaultMillis) {
     if (millis != 0 && (millis < TIMEOUT_MILLIS_MIN || millis > TIMEOUT_MILLIS_MAX)) {
-      throw StepRunner.invalid("the " + which + " timeout must be between one second and one hour");
+      throw Change.invalid("the " + which + " timeout must be between one second and one hour");
     }
     return millis == 0 ? defaultMillis : millis;
   }
 
   private static Run.Options checked(Run.Options given, List<Stage> stages) {
     if (stages.isEmpty() && (given.restart() || given.requireTried())) {
-      throw StepRunner.invalid(
+      throw Change.invalid(
           "without stages, no instance applies the change before it is published; add stages such"
               + " as 1,100%, or omit "
               + (given.restart() ? "--restart" : "--require-tried")
               + " to publish at once");
     }
     if (!given.restart() && given.startTimeoutMillis() != 0) {
-      throw StepRunner.invalid("a start timeout applies only with --restart");
+      throw Change.invalid("a start timeout applies only with --restart");
     }
     if (!given.restart() && given.exits() != Run.Exits.NONE) {
-      throw StepRunner.invalid("automatic restarts and --allow-downtime apply only with --restart");
+      throw Change.invalid("automatic restarts and --allow-downtime apply only with --restart");
     }
     long defaultMillis = given.restart() ? DEFAULT_START_TIMEOUT_MILLIS : 0;
     return new Run.Options(
@@ -278,12 +325,11 @@ record Controls(StepRunner steps) {
    * rollout affects the same profiles, or if a stage has no instance. A rollout with restarts may
    * begin without instances, and wait for them to start.
    */
-  private List<Instance> eligibleInstances(RolloutReader reader, Rollout rollout) {
+  private List<Instance> eligibleInstances(Rollout rollout) {
     Reach reach = rollout.reach();
     steps.index().active(reader).stream()
         .filter(other -> !Collections.disjoint(other.reach().owners(), reach.owners()))
-        .flatMap(other -> reader.find(other.name()).stream())
-        .map(Stored::rollout)
+        .flatMap(reader::rolloutOf)
         .filter(other -> other.isActive() && other.meets(reach.layers()))
         .findFirst()
         .ifPresent(
@@ -304,8 +350,7 @@ record Controls(StepRunner steps) {
               ? "none that reads the changed layers reports under "
                   + RolloutKeys.INSTANCES
                   + readers
-                  + "; enable holdfast.config.report"
-                  + (reach.users().isEmpty() ? "" : ", and set " + ApplicationKeys.USES_SETTING)
+                  + "; start one outside dev mode and without holdfast.config.report=false"
               : "those that report run an earlier ConfigSource, have opted out, or may not read "
                   + RolloutKeys.PREFIX
                   + "chosen/"
@@ -326,7 +371,7 @@ record Controls(StepRunner steps) {
     return eligible;
   }
 
-  private Stored active(RolloutReader reader, Permissions permissions, Name name) {
+  private Stored active(Permissions permissions, Name name) {
     Stored stored = steps.lookup(reader, permissions).find(name, Rollout::isActive);
     permissions.checkMayChange(reader, stored.rollout());
     if (stored.rollout().state() != Rollout.State.ACTIVE) {
@@ -335,32 +380,46 @@ record Controls(StepRunner steps) {
     return stored;
   }
 
-  StepRunner.Attempt<Rollout> setPaused(
-      RolloutReader reader, Requester who, Name name, boolean paused) {
+  StepRunner.Attempt<Rollout> setPaused(Requester who, Name name, boolean paused) {
     Permissions permissions = steps.permissions(who.caller());
-    Stored stored = active(reader, permissions, name);
+    Stored stored = active(permissions, name);
     Rollout rollout = stored.rollout();
     if (rollout.run().paused() == paused) {
       return steps.nothing(reader, rollout);
     }
-    Rollout changed = rollout.at(rollout.run().withPaused(paused), steps.nowMillis());
+    if (paused) {
+      StepRunner.requireRoomForEvent(rollout);
+    }
+    long now = steps.nowMillis();
+    Rollout changed =
+        rollout
+            .at(rollout.runAt(now).withPaused(paused), now)
+            .with(
+                Event.of(
+                    paused ? Event.Kind.PAUSED : Event.Kind.RESUMED, permissions.user(), now, ""));
     return steps.write(
         permissions.elevated(false),
         new Transaction(reader).store(changed, stored.modRevision()),
         changed);
   }
 
-  StepRunner.Attempt<Rollout> promote(RolloutReader reader, Requester who, Name name) {
+  StepRunner.Attempt<Rollout> promote(Requester who, Name name) {
     Permissions permissions = steps.permissions(who.caller());
-    Stored stored = active(reader, permissions, name);
+    Stored stored = active(permissions, name);
     Rollout rollout = stored.rollout();
     List<Change> changes = reader.changes(rollout.draft());
     permissions.checkChanges(changes);
     Approval approval = steps.approval(reader, changes);
     if (approval.isMissingSinceStart(permissions.auth(), rollout)) {
       permissions = withoutApproval(who, rollout, approval);
-      stored = new Stored(rollout.skipping(Emergencies.skipOf(who)), stored.modRevision());
+      rollout =
+          rollout.with(Emergencies.event(Event.Kind.APPROVAL_SKIPPED, who, steps.nowMillis()));
+    } else if (RuleStages.of(rollout, approval).areAheadOf(rollout)) {
+      permissions = withoutStages(who, rollout, approval);
+      rollout = rollout.with(Emergencies.event(Event.Kind.STAGES_SKIPPED, who, steps.nowMillis()));
     }
+    rollout =
+        rollout.with(Event.of(Event.Kind.PROMOTED, permissions.user(), steps.nowMillis(), ""));
     boolean override =
         rollout.start().overridesSchema()
             || (who.has(Exemption.SCHEMA_OVERRIDE)
@@ -368,7 +427,7 @@ record Controls(StepRunner steps) {
     return steps.complete(
         reader,
         permissions.elevated(who, override),
-        stored,
+        new Stored(rollout, stored.modRevision()),
         changes,
         approval,
         "promoted" + permissions.by() + " in stage " + (rollout.run().stage() + 1),
@@ -379,7 +438,7 @@ record Controls(StepRunner steps) {
    * Returns the rollouts in progress that affect an application or one of its profiles, and that
    * the caller may abort.
    */
-  List<Stored> abortable(RolloutReader reader, Requester who, ApplicationKeys layer) {
+  List<Stored> abortable(Requester who, ApplicationKeys layer) {
     Permissions permissions = steps.permissions(who.caller());
     List<Stored> reaching =
         steps
@@ -399,14 +458,13 @@ record Controls(StepRunner steps) {
     return own;
   }
 
-  StepRunner.Attempt<Rollout> abort(
-      RolloutReader reader, Requester who, Stored stored, String reason) {
+  StepRunner.Attempt<Rollout> abort(Requester who, Stored stored, String reason) {
     Permissions permissions = steps.permissions(who.caller());
     Rollout rollout = stored.rollout();
     if (!permissions.mayReport(rollout)) {
       permissions.checkMayChange(reader, rollout);
     }
-    String detail = reason.isBlank() ? "" : ": " + Texts.shortened(reason, REASON_CHARS_MAX);
+    String detail = reason.isBlank() ? "" : Texts.shortened(reason, REASON_CHARS_MAX);
     if (rollout.run().restartsAfterWrite() && rollout.isRestarting()) {
       return new Restarting(steps, reader).stop(permissions, stored, detail);
     }
@@ -419,10 +477,8 @@ record Controls(StepRunner steps) {
     }
     // Unlike an automatic rollback, an abort does not record what the instances have reported about
     // the change. Reading their status reports would delay the abort.
+    Event event = Event.of(Event.Kind.ABORTED, permissions.user(), steps.nowMillis(), detail);
     return steps.rollBack(
-        reader,
-        permissions.elevated(false),
-        stored,
-        new Step.RollBack("aborted" + permissions.by() + detail));
+        reader, permissions.elevated(false), stored, new Step.RollBack(event.describe()), event);
   }
 }

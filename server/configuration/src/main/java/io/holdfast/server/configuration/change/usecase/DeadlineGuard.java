@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import com.google.common.collect.Sets;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -6,29 +6,28 @@ import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.change.approval.ChosenBranches;
+import io.holdfast.server.configuration.change.approval.DeadlineEffect;
+import io.holdfast.server.configuration.change.approval.DeadlineEffect.Pending;
+import io.holdfast.server.configuration.change.approval.DeadlineEffect.Unseen;
+import io.holdfast.server.configuration.change.approval.WrittenKeys;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.approval.ApprovalRules;
-import io.holdfast.server.rollout.approval.ChosenBranches;
-import io.holdfast.server.rollout.approval.DeadlineEffect;
-import io.holdfast.server.rollout.approval.DeadlineEffect.Pending;
-import io.holdfast.server.rollout.approval.DeadlineEffect.Unseen;
-import io.holdfast.server.rollout.approval.WrittenKeys;
+import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Response;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /**
  * Refuses writes that would make the automatic undo of a temporary change bypass an approval rule.
@@ -49,6 +48,7 @@ final class DeadlineGuard implements WriteCheck {
   @Override
   public CompletionStage<Response<CommandResult>> check(WriteRequest request, Next next) {
     return request.command() instanceof Operation write
+            && !request.requester().has(Exemption.DEADLINE)
             && steps.index().mayHaveDeadlines()
             && !steps.gate().rules().activeKeysNear(WrittenKeys.of(write)).isEmpty()
         ? attempt(request, next, 1)
@@ -87,28 +87,20 @@ final class DeadlineGuard implements WriteCheck {
     RolloutReader reader = new RolloutReader(stored);
     List<Summary> near =
         steps.index().withDeadline(reader).stream()
-            .filter(one -> writesAny(write, inputsOf(one)))
+            .filter(one -> TemporaryChanges.isNear(one, write, steps.gate().rules()))
             .toList();
-    // Skip the check if the write updates a temporary change's own record, because it is then the
-    // undo at the deadline. Its result is safe: every earlier write was checked against that undo.
-    if (near.isEmpty()
-        || writesAny(
-            write, near.stream().map(one -> KeyRange.single(RolloutKeys.record(one.name()))))) {
-      return Precondition.NONE;
-    }
     List<Pending> pending = new TemporaryChanges(steps, reader).pendingAmong(near);
     if (pending.isEmpty()) {
       return Precondition.NONE;
     }
     ChosenBranches chosen = ChosenBranches.of(write, view);
-    DeadlineEffect effect = new DeadlineEffect(steps.effects().get(), view);
+    DeadlineEffect effect = new DeadlineEffect(steps.effects(), view);
     Rollout first = pending.get(0).rollout();
     Permissions writer = steps.permissions(request.requester().viewer());
     ApprovalRules rules = steps.gate().rules();
     Optional<StoreException> refusal =
         steps
             .effects()
-            .get()
             .withinLimits(
                 () ->
                     effect
@@ -127,18 +119,6 @@ final class DeadlineGuard implements WriteCheck {
       throw refusal.get();
     }
     return Precondition.unchanged(Sets.union(chosen.read(), effect.layers()), reader.revision());
-  }
-
-  /** Returns the key ranges that can influence the properties that a temporary change has set. */
-  private Stream<KeyRange> inputsOf(Summary temporary) {
-    return ApprovedEffects.inputsOf(
-            steps.gate().rules(), TemporaryChanges.ownerOf(temporary.target()))
-        .stream()
-        .map(KeyRange::prefix);
-  }
-
-  private static boolean writesAny(Operation write, Stream<KeyRange> ranges) {
-    return ranges.anyMatch(range -> WrittenKeys.of(write).anyMatch(range::overlaps));
   }
 
   private static StoreException blocking(Rollout temporary, Permissions writer) {

@@ -1,40 +1,40 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.ChangeCodec;
+import io.holdfast.server.configuration.change.Deadline;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Identity;
+import io.holdfast.server.configuration.change.Link;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.approval.DeadlineEffect;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.restore.Restore;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.usecase.RolloutActivity;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.ChangeCodec;
-import io.holdfast.server.rollout.Deadline;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Rejection;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Signature;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.approval.DeadlineEffect;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.restore.Restore;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Refusals;
 import io.holdfast.server.service.Requester;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Ends the deadline of a temporary change, either by restoring the previous values or by cancelling
  * the deadline, which makes the change permanent.
  */
 record DeadlineSteps(StepRunner steps, RolloutReader reader) {
-  private static final int TITLE_CHARS_MAX = 80;
-  private static final int ID_CHARS = 12;
-  private static final String MESSAGE_START = "Deadline of ";
 
   /**
    * Returns a label for a draft: "temporary for 1h" or "temporary until TIME" for a temporary
@@ -45,7 +45,7 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
     Deadline deadline = draft.deadline();
     if (!deadline.exists()) {
       return Optional.of(RolloutActivity.AT_DEADLINE)
-          .filter(any -> draft.author().isEmpty() && draft.message().startsWith(MESSAGE_START));
+          .filter(any -> draft.purpose().kind() == Purpose.Kind.RESTORE);
     }
     return switch (deadline.state()) {
       case UNPUBLISHED -> Optional.of("temporary for " + deadline.describeDuration());
@@ -68,9 +68,10 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
     List<Change> changes = inOrder(done, restore.changes());
     String left = restore.describeLeft();
     Transaction transaction = new Transaction(reader);
-    Requester starter = steps.starter(done, "Restore");
+    Requester starter = steps.starter(done, "Restore").with(Set.of(Exemption.DEADLINE));
+    Event event = Event.of(Event.Kind.RESTORED, "", steps.nowMillis(), "");
     if (changes.isEmpty()) {
-      Rollout ended = moved(done, Deadline.State.RESTORED, left);
+      Rollout ended = moved(done, Deadline.State.RESTORED, left).with(event);
       return steps.write(starter, transaction.store(ended, stored.modRevision()), ended);
     }
     List<byte[]> parts = ChangeCodec.encodeInParts(changes);
@@ -84,7 +85,8 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
     // The previous values are restored by a new rollout, "revert". Name it in the text shown with
     // the temporary change, because its status tells whether the instances have those values yet.
     String detail = "see " + revert.title() + (left.isEmpty() ? "" : "; " + left);
-    Rollout restored = moved(done, Deadline.State.RESTORED, detail);
+    Rollout restored =
+        moved(done, Deadline.State.RESTORED, detail).with(event.about(Link.to(revert)));
     transaction.store(restored, stored.modRevision());
     Requester writer =
         starter.checkedUnder(DeadlineEffect.checkedProfiles(done, changes, steps.gate().rules()));
@@ -107,50 +109,38 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
     return Drafts.againstPresent(reader, revert.changes(), order, Refusals.THROWN);
   }
 
-  /**
-   * Creates the rollout record for the revert that undoes a temporary change at its deadline. If
-   * the usual name is taken, part of the new ID is appended, so that an existing record cannot
-   * block the revert.
-   */
+  /** Creates the record of the revert that undoes a temporary change at its deadline. */
   private Rollout revertOf(Rollout done, List<Change> changes, int parts, Run.Options options) {
     String id = steps.newId();
-    String name =
-        "revert-" + done.title().substring(0, Math.min(done.title().length(), TITLE_CHARS_MAX));
-    if (!steps.index().named(reader, name).isEmpty()) {
-      name += "-" + id.substring(0, ID_CHARS);
-    }
     long now = steps.nowMillis();
     Draft draft =
-        new Draft(
+        Draft.of(
             id,
-            MESSAGE_START + done.title(),
-            "",
-            "",
+            new Purpose(Purpose.Kind.RESTORE, Link.to(done)),
+            "Deadline of " + done.title(),
+            new Identity("", ""),
             now,
-            changes.size(),
-            changes.stream().mapToLong(Change::sizeBytes).sum(),
+            changes,
             parts,
-            Drafts.layers(done.place(), changes, Refusals.THROWN),
-            List.of(),
-            "",
-            List.of(),
-            Signature.NONE,
-            Rejection.NONE);
+            Drafts.layers(done.place(), changes, Refusals.THROWN));
     Rollout.Start by = done.start();
     return reader
-        .withUsers(Rollout.of(name, done.place(), draft))
+        .withUsers(Rollout.of(steps.freeName(reader, "revert", done, id), done.place(), draft))
         .started(
-            new Rollout.Start(by.user(), now, by.overridesSchema(), false, by.signature()),
+            new Rollout.Start(by.user(), now, by.overridesSchema(), by.signature()),
             Run.of(steps.newId(), List.of(), 0, options))
-        .ended(Rollout.State.COMPLETED, "", now);
+        .completed("", now);
   }
 
   /**
    * Stores why the previous values could not be restored. If the record already has that reason,
    * nothing is written and the result is null.
    */
-  StepRunner.Attempt<Rollout> reportFailure(Stored stored, String why) {
+  StepRunner.Attempt<Rollout> reportFailure(Stored stored, String why, String kind) {
     Rollout failing = moved(stored.rollout(), Deadline.State.FAILING, why);
+    if (stored.rollout().draft().deadline().state() != Deadline.State.FAILING) {
+      failing = failing.with(Event.of(Event.Kind.RESTORE_FAILED, "", steps.nowMillis(), kind));
+    }
     return failing.equals(stored.rollout())
         ? steps.nothing(reader, null)
         : steps.write(
@@ -164,72 +154,107 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Cancels the deadline of a temporary change, which makes it permanent. Under an approval rule
-   * this takes two users: the first call requests it, and a second call by an approver grants it.
+   * Creates the draft that makes a temporary change permanent, or approves the one that another
+   * user has created.
    */
-  StepRunner.Attempt<Status> cancel(Requester who, Name name) {
+  StepRunner.Attempt<Status> keep(Requester who, Name name) {
     Permissions permissions = steps.permissions(who.caller());
-    Stored stored =
-        steps.lookup(reader, permissions).find(name, one -> one.draft().deadline().isPending());
-    Rollout rollout = stored.rollout();
-    Deadline deadline = rollout.draft().deadline();
-    List<Change> changes = reader.changes(rollout.draft());
+    Rollout temporary =
+        steps
+            .lookup(reader, permissions)
+            .find(name, one -> one.draft().deadline().isPending())
+            .rollout();
+    List<Change> changes = reader.changes(temporary.draft());
     Approval approval = steps.approval(reader, changes);
-    String asker = deadline.cancelRequestedBy().name();
-    boolean grants =
-        !approval.rules().isEmpty()
-            && !who.has(Exemption.EMERGENCY)
-            && !asker.isEmpty()
-            && !deadline.cancelRequestedBy().couldBe(who.caller());
-    if (!grants) {
-      permissions.checkChanges(changes);
+    Optional<Rollout> waiting = requestToKeep(temporary);
+    boolean emergency = who.has(Exemption.EMERGENCY) && !approval.rules().isEmpty();
+    if (!emergency
+        && waiting
+            .filter(
+                one ->
+                    !one.isRejected()
+                        && approval.isMissing(permissions.auth(), one)
+                        && !one.draft().writtenBy().couldBe(who.caller()))
+            .isPresent()) {
+      // This name has no ID, because the caller has reviewed the temporary change.
+      return new Reviews(steps, reader, permissions)
+          .approve(new Name(waiting.get().title() + "@" + temporary.environment(), ""));
     }
-    requirePending(rollout);
-    Deadline next;
-    if (grants) {
-      requireApprover(approval, permissions, rollout);
-      next = deadline.in(Deadline.State.CANCELLED, "by " + asker + ", approved" + permissions.by());
-    } else if (approval.rules().isEmpty()) {
-      next = deadline.in(Deadline.State.CANCELLED, permissions.by().strip());
-    } else if (who.has(Exemption.EMERGENCY)) {
-      permissions = inEmergency(who, rollout, approval);
-      next = deadline.in(Deadline.State.CANCELLED, Emergencies.skipOf(who).describe());
-    } else {
-      next = deadline.withCancelRequest(permissions.identity());
+    permissions.checkChanges(changes);
+    whyNotPending(temporary)
+        .ifPresent(
+            why -> {
+              throw new StoreException(EtcdError.ROLLOUT_STATE, why);
+            });
+    if (emergency) {
+      requirePrivilege(permissions);
     }
-    Rollout changed = rollout.with(rollout.draft().with(next));
-    return steps.write(
-        permissions.elevated(false),
-        approval.underRules(rollout, new Transaction(reader)).store(changed, stored.modRevision()),
-        new Status(permissions.shown(changed), next.isPending(), false));
+    String title =
+        waiting
+            .map(Rollout::title)
+            .orElseGet(() -> steps.freeName(reader, "keep", temporary, steps.newId()));
+    return new Drafts(steps, reader)
+        .create(
+            who,
+            new NewDraft(title, temporary.target(), messageToKeep(temporary), true),
+            changes,
+            new Purpose(Purpose.Kind.KEEP, Link.to(temporary)),
+            Run.Options.NONE);
+  }
+
+  static String messageToKeep(Rollout temporary) {
+    return "Make " + temporary.title() + " permanent";
+  }
+
+  /** Returns the draft that asks to make a temporary change permanent. */
+  Optional<Rollout> requestToKeep(Rollout temporary) {
+    Purpose keeping = new Purpose(Purpose.Kind.KEEP, Link.to(temporary));
+    return steps
+        .index()
+        .of(reader, temporary.target())
+        .filter(one -> one.state() == Rollout.State.DRAFT && one.purpose().equals(keeping))
+        .flatMap(reader::rolloutOf)
+        .findFirst();
+  }
+
+  /** Returns a temporary change as the started {@code request} makes it permanent. */
+  Rollout kept(Rollout temporary, Rollout request) {
+    String author = request.draft().author();
+    List<String> approvers = request.timeline().approversOfRun();
+    String approval =
+        request
+            .timeline()
+            .run()
+            .last(Event.Kind.APPROVAL_SKIPPED)
+            .map(Event::describe)
+            .orElse(approvers.isEmpty() ? "" : "approved by " + String.join(" and ", approvers));
+    String detail =
+        Stream.of(author.isEmpty() ? "" : "by " + author, approval)
+            .filter(one -> !one.isEmpty())
+            .collect(Collectors.joining(", "));
+    return moved(temporary, Deadline.State.CANCELLED, detail)
+        .with(Event.of(Event.Kind.KEPT, author, steps.nowMillis(), "").about(Link.to(request)));
   }
 
   /**
-   * Returns the permissions for cancelling a deadline without approval, which requires the
-   * emergency-write privilege.
-   *
-   * <p>Being on call is not enough here. An on-call user's skipped approval must appear in the
-   * configuration's history, and a cancellation leaves no entry there, because it changes no
-   * configuration key.
+   * Being on call is not enough to keep a change without approval. That user's skips must appear in
+   * the application's history, which has only changes of keys.
    */
-  private Permissions inEmergency(Requester who, Rollout rollout, Approval approval) {
-    if (!steps.member().applier().auth().hasPrivilege(who.caller(), Privilege.EMERGENCY_WRITE)) {
+  static void requirePrivilege(Permissions permissions) {
+    if (!permissions.auth().hasPrivilege(permissions.caller(), Privilege.EMERGENCY_WRITE)) {
       throw new StoreException(
           EtcdError.APPROVAL_REQUIRED,
           "only the privilege emergency-write cancels a deadline without approval; ask for it without --emergency");
     }
-    String cause = "cancelling the deadline of " + rollout.title() + " needs an approval";
-    return steps.permissions(
-        steps
-            .gate()
-            .despite(who, approval, new StoreException(EtcdError.APPROVAL_REQUIRED, cause)));
   }
 
-  private static void requirePending(Rollout rollout) {
+  /** Returns why a rollout cannot be made permanent. */
+  Optional<String> whyNotPending(Rollout rollout) {
     Deadline deadline = rollout.draft().deadline();
     String problem =
         switch (deadline.state()) {
-          case PENDING, FAILING -> "";
+          case PENDING, FAILING ->
+              new Reverts(steps, reader).inEffect(rollout).isPresent() ? "was reverted" : "";
           case UNPUBLISHED ->
               deadline.exists()
                   ? "is not published yet; replace it with a draft that has no duration"
@@ -237,21 +262,6 @@ record DeadlineSteps(StepRunner steps, RolloutReader reader) {
           case RESTORED -> "has reached its deadline; create a new draft";
           case CANCELLED -> "is permanent already";
         };
-    if (!problem.isEmpty()) {
-      throw new StoreException(EtcdError.ROLLOUT_STATE, rollout.title() + " " + problem);
-    }
-  }
-
-  private static void requireApprover(Approval approval, Permissions reviewer, Rollout rollout) {
-    Deadline deadline = rollout.draft().deadline();
-    Optional<String> objection =
-        approval.objection(reviewer, rollout, deadline.cancelRequestedBy());
-    if (objection.isPresent()) {
-      throw new StoreException(
-          EtcdError.APPROVAL_DENIED,
-          Texts.shortened(deadline.cancelRequestedBy().name())
-              + " has asked to cancel the deadline, but "
-              + objection.get());
-    }
+    return Optional.of(rollout.title() + " " + problem).filter(any -> !problem.isEmpty());
   }
 }

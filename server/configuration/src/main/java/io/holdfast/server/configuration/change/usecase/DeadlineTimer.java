@@ -1,13 +1,13 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Summary;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.ops.MetricFamilies;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Summary;
 import io.holdfast.server.service.Response;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -85,7 +85,11 @@ public final class DeadlineTimer {
   private CompletionStage<Response<Rollout>> restore(Summary record) {
     return take(record, DeadlineSteps::restore)
         .exceptionallyCompose(
-            failure -> take(record, (step, stored) -> step.reportFailure(stored, reason(failure))));
+            failure ->
+                take(
+                    record,
+                    (step, stored) ->
+                        step.reportFailure(stored, reason(failure), kindOf(failure))));
   }
 
   /**
@@ -121,6 +125,16 @@ public final class DeadlineTimer {
           System.Logger.Level.INFO, "rollout " + rollout.name() + " has reached its deadline");
     }
     return done;
+  }
+
+  /** Returns the cause without any key or value, so that a webhook may repeat it. */
+  private static String kindOf(Throwable failure) {
+    if (!(Causes.unwrap(failure) instanceof StoreException refusal)) {
+      return "the write has failed";
+    }
+    return refusal.error() == EtcdError.SCHEMA_VIOLATION
+        ? "the previous values violate a schema"
+        : refusal.error().text();
   }
 
   /**

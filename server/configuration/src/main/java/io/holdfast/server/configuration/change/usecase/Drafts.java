@@ -1,136 +1,175 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.ChangeCodec;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Link;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Retention;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.ChangeCodec;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Rejection;
-import io.holdfast.server.rollout.Retention;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Signature;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.RevertRestarts;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.Preview.Finding;
-import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Refusals;
 import io.holdfast.server.service.Requester;
+import io.holdfast.server.service.WriteFinding;
+import io.holdfast.server.service.WriteFinding.Kind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Creates, approves, rejects and deletes drafts. */
-record Drafts(StepRunner steps) {
+/** Creates and deletes drafts. */
+record Drafts(StepRunner steps, RolloutReader reader) {
   static final int NAME_CHARS_MAX = 100;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
-  private static final int MESSAGE_CHARS_MAX = 1_000;
+  static final int MESSAGE_CHARS_MAX = 1_000;
   private static final int LAYERS_MAX = 32;
   private static final String NOTHING_TO_CHANGE =
       "nothing to change: the keys already have these values";
 
-  StepRunner.Attempt<Status> create(
-      RolloutReader reader, Requester who, NewDraft request, List<Change> wanted) {
-    return create(reader, who, request, wanted, Optional.empty());
+  StepRunner.Attempt<Status> create(Requester who, NewDraft request, List<Change> wanted) {
+    return create(who, request, wanted, Purpose.KEYS, Run.Options.NONE);
   }
 
   /**
-   * Creates a draft. If it reverts a rollout, {@code revert} holds the restart options with which
-   * it will be published.
+   * Creates a draft of any kind. Unless it is a plain one, a repeated request keeps the draft of
+   * the earlier request, and with it the approval.
+   *
+   * @param options the restart options with which a revert will be published
    */
-  private StepRunner.Attempt<Status> create(
-      RolloutReader reader,
-      Requester who,
-      NewDraft request,
-      List<Change> wanted,
-      Optional<Run.Options> revert) {
+  StepRunner.Attempt<Status> create(
+      Requester who, NewDraft request, List<Change> wanted, Purpose purpose, Run.Options options) {
     Permissions permissions = steps.permissions(who.caller());
     checkTexts(request, Refusals.THROWN);
     ApplicationKeys target = targetOf(request);
     permissions.checkChanges(wanted);
-    List<Change> changes =
-        againstPresent(
-            reader, wanted, new LayerOrder(reader, permissions, target), Refusals.THROWN);
-    if (changes.isEmpty()) {
-      throw StepRunner.invalid(NOTHING_TO_CHANGE);
-    }
+    List<Change> changes = effective(permissions, target, wanted, purpose);
     WorkMeter.hold(changes.stream().mapToLong(Change::sizeBytes).sum());
     List<byte[]> parts = ChangeCodec.encodeInParts(changes);
-    Draft draft =
-        draft(
-            permissions, request, changes, parts.size(), layers(target, changes, Refusals.THROWN));
+    List<String> layers =
+        purpose.kind() == Purpose.Kind.SHARED_LAYERS
+            ? List.of(target.target())
+            : layers(target, changes, Refusals.THROWN);
+    Draft draft = draft(permissions, request, purpose, changes, parts.size(), layers);
     Rollout plain =
         WideDrafts.withReach(reader, who, Rollout.of(request.name(), target, draft), changes);
     new TemporaryChanges(steps, reader).admit(plain, changes);
-    Optional<Stored> replaced = namesake(reader, permissions, plain, revert.isPresent());
-    replaced.ifPresent(old -> checkReplaceable(reader, permissions, request, old.rollout()));
+    boolean derived = !purpose.equals(Purpose.KEYS);
+    Optional<Stored> replaced = namesake(permissions, plain, derived);
+    replaced.ifPresent(old -> checkReplaceable(permissions, request, old.rollout()));
     Approval approval = steps.approval(reader, changes);
-    Optional<Rollout> waiting =
-        replaced
-            .map(Stored::rollout)
-            .filter(old -> revert.isPresent() && !who.has(Exemption.EMERGENCY))
-            .filter(old -> old.draft().message().equals(request.message()))
-            .filter(old -> Reverts.canReuse(reader, old, approval, revert.orElseThrow()));
-    if (waiting.isPresent()) {
-      boolean needsApproval = approval.lacksApprover(permissions.auth(), waiting.get());
-      approval.whyInvalid(permissions.auth(), waiting.get()).ifPresent(who.notes());
-      Rollout kept = approval.withValidApproval(permissions.auth(), waiting.get());
-      return steps.nothing(reader, new Status(permissions.shown(kept), needsApproval, false));
+    Optional<Rollout> earlier =
+        replaced.map(Stored::rollout).filter(old -> derived && old.state() == Rollout.State.DRAFT);
+    if (!who.has(Exemption.EMERGENCY)
+        && earlier.filter(old -> isSame(old, draft, approval, options)).isPresent()) {
+      approval.whyInvalid(permissions.auth(), earlier.get()).ifPresent(who.notes());
+      return steps.nothing(reader, Status.of(permissions, earlier.get(), approval));
     }
-    if (revert.isPresent()) {
-      replaced.flatMap(old -> Reverts.noteOnReplacing(old.rollout())).ifPresent(who.notes());
+    earlier
+        .flatMap(old -> old.timeline().last(Event.Kind.APPROVED, Event.Kind.REJECTED))
+        .ifPresent(
+            review ->
+                who.notes()
+                    .accept(
+                        "this replaces the earlier draft, which was "
+                            + Texts.shortened(review.describe())));
+    if (plain.is(Purpose.Kind.SHARED_LAYERS) && approval.rules().isEmpty()) {
+      // It is published at once, and a refusal of that must leave no draft behind.
+      new Publication(steps, reader).writes(who, plain, changes);
     }
     Transaction transaction = new Transaction(reader).storeParts(draft.id(), parts);
     if (!request.note().isEmpty()) {
       transaction.put(Command.Put.of(RolloutKeys.note(draft.id()), Key.of(request.note()).bytes()));
     }
-    Run run = Run.of("", List.of(), 0, revert.orElse(Run.Options.NONE));
-    Rollout rollout = store(reader, transaction, plain.at(run, plain.updatedMillis()), replaced);
+    Rollout rollout =
+        store(
+            transaction,
+            plain.at(Run.of("", List.of(), 0, options), plain.updatedMillis()),
+            replaced);
     Set<String> rewritten = new HashSet<>(Set.of(rollout.name()));
     replaced.ifPresent(old -> rewritten.add(old.rollout().name()));
     replaced.ifPresent(old -> new Restarting(steps, reader).detach(old.rollout(), transaction));
-    expire(reader, permissions, rollout, rewritten, transaction);
+    expire(permissions, rollout, rewritten, transaction);
     if (!approval.rules().isEmpty()) {
-      recordEffect(RolloutKeys.createdEffect(draft.id()), rollout, approval, transaction);
-      if (revert.isPresent() && steps.gate().wouldSkip(who, approval)) {
-        transaction.put(Command.Put.of(RolloutKeys.emergency(draft.id()), new byte[0]));
-      }
+      awaitApproval(who, rollout, approval, transaction);
     }
-    if (rollout.isWide() && approval.roles().size() > 1) {
+    StepRunner.Attempt<Status> step =
+        steps.write(
+            permissions.elevated(who, false),
+            transaction,
+            Status.of(permissions, rollout, approval));
+    return steps.ifValid(who, reader, Publication.ofValues(rollout, changes), step);
+  }
+
+  private List<Change> effective(
+      Permissions permissions, ApplicationKeys target, List<Change> wanted, Purpose purpose) {
+    List<Change> changes =
+        purpose.kind() == Purpose.Kind.KEEP
+            ? wanted
+            : againstPresent(
+                reader, wanted, new LayerOrder(reader, permissions, target), Refusals.THROWN);
+    if (changes.isEmpty()) {
+      throw Change.invalid(NOTHING_TO_CHANGE);
+    }
+    return changes;
+  }
+
+  /** Whether a draft that needs approval does exactly what a new one would. */
+  private boolean isSame(Rollout earlier, Draft added, Approval approval, Run.Options options) {
+    return !approval.rules().isEmpty()
+        && !earlier.isRejected()
+        && earlier.is(added.purpose().kind())
+        && earlier.draft().message().equals(added.message())
+        && earlier.run().options().equals(options)
+        && reader.changes(earlier.draft()).equals(approval.changes())
+        && !approval.isOutdated(earlier);
+  }
+
+  private void awaitApproval(
+      Requester who, Rollout draft, Approval approval, Transaction transaction) {
+    String id = draft.draft().id();
+    recordEffect(RolloutKeys.createdEffect(id), draft, approval, transaction);
+    if ((!draft.draft().purpose().equals(Purpose.KEYS) || draft.draft().deadline().exists())
+        && steps.gate().wouldSkip(who, approval)) {
+      transaction.put(Command.Put.of(RolloutKeys.emergency(id), new byte[0]));
+    } else if (draft.is(Purpose.Kind.KEEP)) {
+      Stored temporary = new Publication(steps, reader).originalOf(draft).orElseThrow();
+      StepRunner.requireRoomForEvent(temporary.rollout());
+      Event asked =
+          Event.of(Event.Kind.KEEP_REQUESTED, draft.draft().author(), draft.updatedMillis(), "");
+      transaction.store(
+          temporary.rollout().with(asked.about(Link.to(draft))), temporary.modRevision());
+    }
+    if (draft.isWide() && approval.roles().size() > 1) {
       who.notes()
           .accept(
               "accepted, but only root, or a user with all of the roles "
-                  + Texts.keys(approval.roles().stream().map(Key::of).toList())
+                  + Texts.keys(approval.roles())
                   + ", can approve it; create one draft for each application instead");
     }
-    Status status = new Status(rollout, !approval.rules().isEmpty(), false);
-    StepRunner.Attempt<Status> step =
-        steps.write(permissions.elevated(who, false), transaction, status);
-    return steps.ifValid(who, new Transaction(reader).changeAll(changes).build(), step);
   }
 
   /**
@@ -140,21 +179,16 @@ record Drafts(StepRunner steps) {
    * @param rewritten the names of records that the transaction already writes, which are left alone
    */
   void expire(
-      RolloutReader reader,
-      Permissions permissions,
-      Rollout added,
-      Set<String> rewritten,
-      Transaction transaction) {
+      Permissions permissions, Rollout added, Set<String> rewritten, Transaction transaction) {
     List<Summary> others =
-        sharingLimits(reader, permissions, added)
+        sharingLimits(permissions, added)
             .filter(one -> !rewritten.contains(one.name()))
             .sorted(Summary.NEWEST_FIRST)
             .toList();
     Retention.expired(added, others).forEach(transaction::deleteWhole);
   }
 
-  private static void recordEffect(
-      Key key, Rollout rollout, Approval approval, Transaction transaction) {
+  static void recordEffect(Key key, Rollout rollout, Approval approval, Transaction transaction) {
     transaction.put(Command.Put.of(key, approval.effects().record(rollout, approval)));
   }
 
@@ -163,11 +197,7 @@ record Drafts(StepRunner steps) {
    * the changes that the draft would have.
    */
   List<Change> preview(
-      RolloutReader reader,
-      Permissions permissions,
-      NewDraft request,
-      List<Change> wanted,
-      WritePreview preview) {
+      Permissions permissions, NewDraft request, List<Change> wanted, WritePreview preview) {
     checkTexts(request, preview);
     List<Change> readable = wanted.stream().filter(one -> permissions.mayRead(one.key())).toList();
     ApplicationKeys target;
@@ -180,24 +210,25 @@ record Drafts(StepRunner steps) {
     List<Change> changes =
         againstPresent(reader, readable, new LayerOrder(reader, permissions, target), preview);
     if (changes.isEmpty() && readable.size() == wanted.size()) {
-      preview.add(Finding.refusal(Kind.OTHER, "", NOTHING_TO_CHANGE));
+      preview.add(WriteFinding.refusal(Kind.OTHER, "", NOTHING_TO_CHANGE));
     }
-    Draft draft = draft(permissions, request, changes, 0, layers(target, changes, preview));
+    Draft draft =
+        draft(permissions, request, Purpose.KEYS, changes, 0, layers(target, changes, preview));
     Optional<Rollout> old =
-        namesake(reader, permissions, Rollout.of(request.name(), target, draft), false)
+        namesake(permissions, Rollout.of(request.name(), target, draft), false)
             .map(Stored::rollout)
             .filter(
                 one ->
                     permissions.maySee(one)
                         || (!changes.isEmpty() && permissions.mayChange(changes)));
     try {
-      old.ifPresent(one -> checkReplaceable(reader, permissions, request, one));
+      old.ifPresent(one -> checkReplaceable(permissions, request, one));
     } catch (StoreException refusal) {
       preview.add(
           refusal.error() == EtcdError.PERMISSION_DENIED
-              ? Finding.refusal(
+              ? WriteFinding.refusal(
                   Kind.PERMISSION, target.target(), "you may not replace the draft of that name")
-              : Finding.refusal(Kind.DRAFT_NAME, target.target(), refusal));
+              : WriteFinding.refusal(Kind.DRAFT_NAME, target.target(), refusal));
     }
     return changes;
   }
@@ -205,26 +236,20 @@ record Drafts(StepRunner steps) {
   private Draft draft(
       Permissions permissions,
       NewDraft request,
+      Purpose purpose,
       List<Change> changes,
       int parts,
       List<String> layers) {
-    return new Draft(
-        steps.newId(),
-        request.message(),
-        permissions.user(),
-        permissions.identity().subject(),
-        steps.nowMillis(),
-        changes.size(),
-        changes.stream().mapToLong(Change::sizeBytes).sum(),
-        parts,
-        layers,
-        List.of(),
-        "",
-        List.of(),
-        Signature.NONE,
-        Rejection.NONE,
-        request.deadline(),
-        List.of());
+    return Draft.of(
+            steps.newId(),
+            purpose,
+            request.message(),
+            permissions.identity(),
+            steps.nowMillis(),
+            changes,
+            parts,
+            layers)
+        .with(request.deadline());
   }
 
   /**
@@ -235,12 +260,11 @@ record Drafts(StepRunner steps) {
    * same profiles and whose layers the caller may write. It returns one only if it is the only
    * match.
    */
-  private Optional<Stored> namesake(
-      RolloutReader reader, Permissions permissions, Rollout added, boolean exactly) {
+  Optional<Stored> namesake(Permissions permissions, Rollout added, boolean exactly) {
     List<Stored> named =
         steps.index().named(reader, added.name()).stream()
             .filter(one -> one.target().equals(added.target()))
-            .flatMap(one -> reader.find(one.name()).stream())
+            .flatMap(reader::recordOf)
             .toList();
     List<Stored> overlapping =
         named.stream()
@@ -264,8 +288,7 @@ record Drafts(StepRunner steps) {
    * because members of earlier releases look only there. Otherwise a digest of its layers is
    * appended.
    */
-  private static Rollout store(
-      RolloutReader reader, Transaction transaction, Rollout plain, Optional<Stored> replaced) {
+  private Rollout store(Transaction transaction, Rollout plain, Optional<Stored> replaced) {
     Key plainKey = RolloutKeys.record(plain.name());
     String scoped = plain.name() + RolloutKeys.SCOPE_MARK + plain.scope();
     String former = replaced.map(old -> old.rollout().name()).orElse("");
@@ -291,8 +314,7 @@ record Drafts(StepRunner steps) {
    * <p>Within a tenant, they are all of the tenant's records. Drafts do not count against a
    * tenant's storage quota, so it could otherwise store unlimited drafts by using new layers.
    */
-  private Stream<Summary> sharingLimits(
-      RolloutReader reader, Permissions permissions, Rollout added) {
+  private Stream<Summary> sharingLimits(Permissions permissions, Rollout added) {
     String scope = added.scope();
     return permissions
         .auth()
@@ -309,19 +331,19 @@ record Drafts(StepRunner steps) {
       refusals.add(
           Kind.DRAFT_NAME,
           "",
-          StepRunner.invalid(
+          Change.invalid(
               "a name has up to 100 ASCII letters, digits, dots, hyphens and underscores, and starts"
                   + " with a letter or digit"));
     }
     if (request.message().length() > MESSAGE_CHARS_MAX) {
-      refusals.add(Kind.OTHER, "", StepRunner.invalid("a message can have up to 1,000 characters"));
+      refusals.add(Kind.OTHER, "", Change.invalid("a message can have up to 1,000 characters"));
     }
   }
 
   private static ApplicationKeys targetOf(NewDraft request) {
     ApplicationKeys target = RolloutKeys.parseTarget(request.target());
     if (Layer.hasProfile(target.application())) {
-      throw StepRunner.invalid("the target is an application's prefix, without a profile");
+      throw Change.invalid("the target is an application's prefix, without a profile");
     }
     return target;
   }
@@ -344,7 +366,7 @@ record Drafts(StepRunner steps) {
         conflicts.add(change.key());
       }
       if (conflict || !held.value().equals(change.after()) || overtaking.contains(change.key())) {
-        changes.add(new Change(change.key(), held.value(), change.after(), OptionalLong.empty()));
+        changes.add(change.replacing(held.value()));
         int replaced = held.value().map(value -> value.bytes().length()).orElse(0);
         WorkMeter.hold(replaced);
         bytes += replaced;
@@ -353,7 +375,7 @@ record Drafts(StepRunner steps) {
         refusals.add(
             Kind.SIZE,
             "",
-            StepRunner.invalid("the values that it replaces exceed 8 MiB; split the changes"));
+            Change.invalid("the values that it replaces exceed 8 MiB; split the changes"));
         break;
       }
     }
@@ -368,8 +390,9 @@ record Drafts(StepRunner steps) {
     return changes;
   }
 
-  static Finding conflict(Key key) {
-    return Finding.refusal(Kind.CONFLICT, key.toString(), "another client has modified this key");
+  static WriteFinding conflict(Key key) {
+    return WriteFinding.refusal(
+        Kind.CONFLICT, key.toString(), "another client has modified this key");
   }
 
   static List<String> layers(ApplicationKeys target, List<Change> changes, Refusals refusals) {
@@ -384,7 +407,7 @@ record Drafts(StepRunner steps) {
                   refusals.add(
                       Kind.OTHER,
                       key,
-                      StepRunner.invalid(
+                      Change.invalid(
                           Texts.shortened(key)
                               + " is not a key under "
                               + Texts.shortened(target.target())
@@ -395,13 +418,12 @@ record Drafts(StepRunner steps) {
       refusals.add(
           Kind.SIZE,
           "",
-          StepRunner.invalid("a draft can change up to 32 layers, of up to 1,000 characters each"));
+          Change.invalid("a draft can change up to 32 layers, of up to 1,000 characters each"));
     }
     return List.copyOf(layers);
   }
 
-  private void checkReplaceable(
-      RolloutReader reader, Permissions permissions, NewDraft request, Rollout old) {
+  private void checkReplaceable(Permissions permissions, NewDraft request, Rollout old) {
     if (!request.replace()) {
       throw new StoreException(
           EtcdError.ROLLOUT_STATE,
@@ -415,152 +437,11 @@ record Drafts(StepRunner steps) {
   }
 
   /**
-   * Creates the draft that reverts a rollout. It is a draft like any other, so that it cannot be
-   * used to avoid an approval.
-   */
-  StepRunner.Attempt<Status> createInverse(
-      RolloutReader reader, Requester who, String name, boolean force, RevertRestarts restarts) {
-    Permissions permissions = steps.permissions(who.caller());
-    Rollout done =
-        steps
-            .lookup(reader, permissions)
-            .find(new Name(name, ""), one -> one.state() == Rollout.State.COMPLETED)
-            .rollout();
-    if (done.state() != Rollout.State.COMPLETED) {
-      throw StepRunner.wrongState(done, "only a completed rollout can be reverted");
-    }
-    if (done.isRestartOnly()) {
-      throw StepRunner.wrongState(done, "it has changed no key, so there is nothing to revert");
-    }
-    List<Change> inverse = reader.changes(done.draft()).stream().map(Change::inverse).toList();
-    permissions.checkChanges(inverse);
-    List<Key> conflicts =
-        inverse.stream()
-            .filter(one -> reader.conflicts(one) && reader.conflicts(one.inverse()))
-            .map(Change::key)
-            .toList();
-    LayerOrder.Revert revert =
-        new LayerOrder(reader, permissions, done.place())
-            .revert(done, inverse, steps.member().store());
-    List<String> objections = new ArrayList<>(revert.objections());
-    if (!conflicts.isEmpty()) {
-      objections.add(
-          0,
-          Texts.keys(conflicts) + " changed after the rollout; force the revert to overwrite that");
-    }
-    if (!force && !objections.isEmpty()) {
-      throw new StoreException(EtcdError.DRAFT_CONFLICT, String.join(". Also, ", objections));
-    }
-    String undo = Reverts.nameFor(done);
-    String message = Reverts.messageFor(done);
-    boolean taken =
-        namesake(reader, permissions, Rollout.of(undo, done.place(), done.draft()), true)
-            .filter(other -> !other.rollout().draft().message().equals(message))
-            .isPresent();
-    if (taken || undo.length() > NAME_CHARS_MAX) {
-      undo = Reverts.otherNameFor(done);
-    }
-    boolean needed = restarts == RevertRestarts.ALWAYS || done.run().options().restart();
-    boolean restart = restarts != RevertRestarts.NEVER;
-    Run.Options options =
-        needed ? new Restarting(steps, reader).restartingAfter(done) : Run.Options.NONE;
-    if (restart && needed && !options.restart()) {
-      who.notes()
-          .accept("accepted, but a revert restarts instances only once all members are upgraded");
-    }
-    return create(
-        reader,
-        who,
-        new NewDraft(undo, done.target(), message, true),
-        revert.changes(),
-        Optional.of(restart ? options : options.with(Run.Exits.NONE)));
-  }
-
-  StepRunner.Attempt<Status> approve(RolloutReader reader, Requester who, Name name) {
-    Permissions permissions = steps.permissions(who.caller());
-    Signature signature = Signature.of(permissions.auth(), who.caller());
-    return review(
-        reader,
-        permissions,
-        name,
-        (draft, approval) -> draft.approvedBy(permissions.user(), approval.roles(), signature));
-  }
-
-  StepRunner.Attempt<Status> reject(RolloutReader reader, Requester who, Name name, String why) {
-    if (why.isBlank() || why.length() > MESSAGE_CHARS_MAX) {
-      throw StepRunner.invalid("a rejection needs a message of up to 1,000 characters");
-    }
-    Permissions permissions = steps.permissions(who.caller());
-    Rejection rejection = new Rejection(permissions.user(), why, steps.nowMillis());
-    return review(reader, permissions, name, (draft, approval) -> draft.rejected(rejection));
-  }
-
-  private StepRunner.Attempt<Status> review(
-      RolloutReader reader,
-      Permissions permissions,
-      Name name,
-      BiFunction<Draft, Approval, Draft> verdict) {
-    Stored stored = steps.lookup(reader, permissions).find(name, Rollout::canStart);
-    Rollout rollout = stored.rollout();
-    if (!rollout.canStart()) {
-      throw StepRunner.wrongState(rollout, "only a draft can be approved or rejected");
-    }
-    List<Change> changes = reader.changes(rollout.draft());
-    if (permissions.user().isEmpty()) {
-      permissions.checkChanges(changes);
-    }
-    Approval approval = steps.approval(reader, changes);
-    Optional<String> objection = approval.objection(permissions, rollout);
-    if (objection.isPresent()) {
-      throw new StoreException(EtcdError.APPROVAL_DENIED, objection.get());
-    }
-    Rollout reviewed = rollout.with(verdict.apply(rollout.draft(), approval));
-    boolean rejected = reviewed.draft().isRejected();
-    String id = approval.effects().reviewId(rollout, approval, permissions);
-    Transaction transaction = new Transaction(reader).store(reviewed, stored.modRevision());
-    if (!rejected) {
-      requireReviewed(name, rollout, id, approval, permissions);
-      recordEffect(
-          RolloutKeys.approvedEffect(rollout.draft().id()), rollout, approval, transaction);
-    }
-    return steps.write(
-        permissions.elevated(false),
-        transaction,
-        new Status(permissions.shown(reviewed), id, rejected, rejected));
-  }
-
-  /**
-   * Refuses an approval if the draft's property changes differ from the reviewed ones, or if the
-   * approver's own writes may have altered them. An approver who could shape the result would
-   * bypass the review by a second person.
-   */
-  private static void requireReviewed(
-      Name name, Rollout draft, String currentId, Approval approval, Permissions approver) {
-    if (!name.reviewedId(draft).map(currentId::equals).orElse(true)) {
-      throw new StoreException(
-          EtcdError.ROLLOUT_STATE,
-          "other changes have altered what "
-              + draft.title()
-              + " does; review it again, which gives you a new ID");
-    }
-    if (!currentId.equals(draft.draft().id())
-        && approval.effects().hasWrittenSince(draft, approver.user())) {
-      throw new StoreException(
-          EtcdError.APPROVAL_DENIED,
-          "the effect of "
-              + draft.title()
-              + " has changed since it was created, and you have written its base or shared layer"
-              + " meanwhile; ask another approver, or have its author create it again");
-    }
-  }
-
-  /**
    * Deletes a draft or an ended rollout. A pending deadline prevents that, unless {@code
    * valuesDeleted} says that the application's values are gone, so that there is nothing to
    * restore.
    */
-  StepRunner.Attempt<Status> delete(
-      RolloutReader reader, Requester who, Name name, boolean valuesDeleted) {
+  StepRunner.Attempt<Status> delete(Requester who, Name name, boolean valuesDeleted) {
     Permissions permissions = steps.permissions(who.caller());
     Stored stored = steps.lookup(reader, permissions).find(name, any -> true);
     permissions.checkMayChange(reader, stored.rollout());

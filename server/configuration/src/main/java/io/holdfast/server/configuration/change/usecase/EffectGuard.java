@@ -1,10 +1,20 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import com.google.common.collect.Sets;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.Precondition;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.change.approval.ChosenBranches;
+import io.holdfast.server.configuration.change.approval.DraftEffect.Verdict;
+import io.holdfast.server.configuration.change.approval.WrittenKeys;
+import io.holdfast.server.configuration.change.machine.Step;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.member.replica.PinnedView;
@@ -12,16 +22,6 @@ import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.approval.ApprovalRules;
-import io.holdfast.server.rollout.approval.ChosenBranches;
-import io.holdfast.server.rollout.approval.DraftEffect.Verdict;
-import io.holdfast.server.rollout.approval.WrittenKeys;
-import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
@@ -49,15 +48,6 @@ final class EffectGuard implements WriteCheck {
   private static final int ATTEMPTS_WITHOUT_PRIORITY = 5;
 
   /**
-   * How long a write is delayed after it has caused a rollout to roll back. This gives the
-   * instances time to drop the draft's values, which an earlier client library would combine with
-   * the written ones.
-   */
-  private static final long WITHDRAWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-  private record Pause(long endNanos, CompletableFuture<Void> ended) {}
-
-  /**
    * The result of checking whether a write would alter the approved property changes of a rollout
    * in progress.
    *
@@ -71,7 +61,7 @@ final class EffectGuard implements WriteCheck {
   private final StepRunner steps;
   private final Lessor lessor;
   private final Turns turns = new Turns();
-  private final Queue<Pause> pauses = new ConcurrentLinkedQueue<>();
+  private final Queue<CompletableFuture<Void>> waiting = new ConcurrentLinkedQueue<>();
 
   EffectGuard(StepRunner steps, Lessor lessor) {
     this.steps = steps;
@@ -106,22 +96,17 @@ final class EffectGuard implements WriteCheck {
     return command instanceof Operation write ? Optional.of(write) : Optional.empty();
   }
 
-  /** Returns a stage that {@link #tick} completes once the given time has passed. */
-  private CompletionStage<Void> pause(long nanos) {
-    Pause pause = new Pause(steps.member().nanoTime() + nanos, new CompletableFuture<>());
-    pauses.add(pause);
-    return pause.ended;
+  /** Returns a stage that the next {@link #tick} completes. */
+  private CompletionStage<Void> nextTick() {
+    CompletableFuture<Void> tick = new CompletableFuture<>();
+    waiting.add(tick);
+    return tick;
   }
 
-  /** Continues the writes whose pause has ended. */
-  void tick(long nowNanos) {
-    for (int count = pauses.size(); count > 0; count--) {
-      Pause pause = pauses.remove();
-      if (nowNanos - pause.endNanos >= 0) {
-        pause.ended.complete(null);
-      } else {
-        pauses.add(pause);
-      }
+  /** Retries the writes that have let another request go first. */
+  void tick() {
+    for (int count = waiting.size(); count > 0; count--) {
+      waiting.remove().complete(null);
     }
   }
 
@@ -156,7 +141,7 @@ final class EffectGuard implements WriteCheck {
       long revision = steps.member().store().currentRevision();
       List<String> active = activeTargets();
       if (mustWait(active)) {
-        return pause(0).thenCompose(paused -> attempt(number + 1));
+        return nextTick().thenCompose(tick -> attempt(number + 1));
       }
       CompletionStage<Optional<Response<CommandResult>>> done =
           active.isEmpty()
@@ -229,12 +214,9 @@ final class EffectGuard implements WriteCheck {
                       : decision
                           .rollBack
                           .run()
-                          .thenCompose(
-                              done ->
-                                  done.isPresent()
-                                      ? rolledBack(decision.altered.get())
-                                      : CompletableFuture.completedStage(null))
-                          .thenApply(paused -> Optional.empty()));
+                          .thenAccept(
+                              done -> done.ifPresent(any -> rolledBack(decision.altered.get())))
+                          .thenApply(checkAgain -> Optional.empty()));
     }
 
     /**
@@ -266,9 +248,7 @@ final class EffectGuard implements WriteCheck {
         if (!verdict.same()) {
           Step.RollBack step = new Step.RollBack(reason(rollout, assumed));
           return new Decision(
-              Optional.of(rollout),
-              steps.urgent().rollBack(reader, steps.starter(rollout, "RollBack"), stored, step),
-              read);
+              Optional.of(rollout), steps.urgent().rollBack(reader, stored, step), read);
         }
         read = read.and(Precondition.unchanged(verdict.layers(), reader.revision()));
       }
@@ -334,13 +314,8 @@ final class EffectGuard implements WriteCheck {
           .collect(Collectors.toSet());
     }
 
-    /**
-     * Logs that the write has caused this rollout to be rolled back, and returns a stage that
-     * completes when the write may continue. The delay gives instances time to stop using the
-     * rollout's values. If the write is a lease revocation, there is no delay: a new lease could be
-     * granted with the same ID meanwhile, and would be revoked instead.
-     */
-    private CompletionStage<Void> rolledBack(Rollout rollout) {
+    /** Logs that the write has rolled this rollout back, and tells the writer. */
+    private void rolledBack(Rollout rollout) {
       LOGGER.log(
           System.Logger.Level.WARNING,
           "rollout " + rollout.name() + " was rolled back before a write that alters its effect");
@@ -352,9 +327,6 @@ final class EffectGuard implements WriteCheck {
               "accepted, but it has rolled back "
                   + ApprovedEffects.describe(rollout, writer)
                   + ", whose effect it alters");
-      return request.command() instanceof Command.LeaseRevoke
-          ? CompletableFuture.completedStage(null)
-          : pause(WITHDRAWAL_NANOS);
     }
   }
 }

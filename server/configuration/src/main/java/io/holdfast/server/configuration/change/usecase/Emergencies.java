@@ -1,12 +1,14 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Identity;
+import io.holdfast.server.configuration.model.OnCall;
+import io.holdfast.server.configuration.model.SkippedApproval;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.MemberContext;
-import io.holdfast.server.member.usecase.OnCall;
-import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
@@ -111,16 +113,22 @@ final class Emergencies {
           EtcdError.APPROVAL_REQUIRED,
           "you may skip it only with a reason; add -m REASON, or the header Holdfast-Message");
     }
-    total.increment();
-    LOGGER.log(
-        System.Logger.Level.WARNING,
-        "emergency write by " + caller.describe() + ", despite: " + refusal.getMessage());
+    if (!who.has(Exemption.DRY_RUN)) {
+      total.increment();
+      LOGGER.log(
+          System.Logger.Level.WARNING,
+          "emergency write by " + caller.describe() + ", despite: " + refusal.getMessage());
+    }
     return caller.from(caller.origin().marked("+emergency"));
   }
 
-  static SkippedApproval skipOf(Requester who) {
-    return new SkippedApproval(
-        who.caller() instanceof Caller.SignedIn known ? known.user() : "",
-        who.annotation().message());
+  private static SkippedApproval skipOf(Requester who) {
+    return new SkippedApproval(Identity.of(who.caller()).name(), who.annotation().message());
+  }
+
+  /** Returns the event that records what a user has skipped, and why. */
+  static Event event(Event.Kind skipped, Requester who, long nowMillis) {
+    return Event.of(
+        skipped, Identity.of(who.caller()).name(), nowMillis, who.annotation().message());
   }
 }

@@ -1,18 +1,18 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import com.google.common.collect.Lists;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.ReportKey;
+import io.holdfast.server.configuration.change.RolloutJson;
+import io.holdfast.server.configuration.change.StartScope;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricFamilies;
-import io.holdfast.server.rollout.RolloutJson;
-import io.holdfast.server.rollout.StartScope;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.machine.Instance;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;

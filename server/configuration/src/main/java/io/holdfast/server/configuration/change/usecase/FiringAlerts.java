@@ -1,19 +1,20 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.LayerAlerts;
+import io.holdfast.server.configuration.change.LayerAlerts.Alert;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Transaction;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.LayerAlerts;
-import io.holdfast.server.rollout.LayerAlerts.Alert;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.service.Requester;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,16 +30,17 @@ record FiringAlerts(StepRunner steps, RolloutReader reader) {
     return reader.pair(key).flatMap(pair -> LayerAlerts.read(pair, steps.nowMillis()));
   }
 
+  /** Whether a key has no alert that is still firing. */
+  boolean hasExpired(Key key) {
+    return WorkMeter.part(() -> find(key).flatMap(LayerAlerts::value).isEmpty());
+  }
+
   /**
    * Returns the alerts stored in the given key ranges, one element for each key that {@code wanted}
    * accepts. A key's value is read only when the stream reaches it.
    */
   Stream<LayerAlerts> in(List<KeyRange> ranges, Predicate<Key> wanted) {
-    return ranges.stream()
-        .flatMap(range -> reader.keys(range).stream())
-        .map(pair -> Key.of(pair.key()))
-        .filter(wanted)
-        .flatMap(key -> find(key).stream());
+    return ranges.stream().flatMap(reader::names).filter(wanted).flatMap(key -> find(key).stream());
   }
 
   static boolean belongsTo(Key key, ApplicationKeys application) {

@@ -1,11 +1,9 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
-import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.ShortList;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.machine.Findings;
-import java.util.Set;
-import java.util.stream.Collectors;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.machine.Findings;
 
 /**
  * Hides the details of other teams' instances in the rollout of a named shared layer. Their names
@@ -17,12 +15,6 @@ final class InstancesOfUsers {
 
   private InstancesOfUsers() {}
 
-  static Set<String> applicationsOf(Rollout rollout) {
-    return rollout.reach().users().stream()
-        .map(ApplicationKeys::application)
-        .collect(Collectors.toSet());
-  }
-
   /**
    * Returns the rollout as a viewer may see it. The layer's editors see which applications'
    * instances have failed, so that they know whom to ask.
@@ -32,7 +24,7 @@ final class InstancesOfUsers {
       return rollout;
     }
     Findings.Failure failure = rollout.findings().failure();
-    String reason = AutomaticRestarts.withoutNames(rollout.reason(), HIDDEN);
+    String reason = rollout.reason();
     boolean known =
         !failure.applications().isEmpty()
             && failure.applications().stream().allMatch(viewer::mayReadReports);
@@ -42,23 +34,19 @@ final class InstancesOfUsers {
           failure.summary()
               + (named ? " (" + ShortList.of(failure.applications(), NAMED_MAX) + ")" : "")
               + "; "
-              + AutomaticRestarts.failureOf(rollout).map(any -> AutomaticRestarts.FAILED).orElse("")
               + HIDDEN;
     }
-    return rollout.ended(rollout.state(), reason, rollout.updatedMillis());
+    return rollout.showing(reason, Permissions.hiding(rollout, HIDDEN, Event.Kind.RESTARTS_FAILED));
   }
 
-  /**
-   * Returns the rollout's reason without instance details, for a webhook, whose receiver has no
-   * permissions.
-   */
+  /** Returns the rollout's reason for a webhook, whose receiver has no permissions. */
   static String reasonOf(Rollout rollout) {
-    if (rollout.draft().users().isEmpty()) {
-      return rollout.reason();
+    Findings.Failure failure = rollout.findings().failure();
+    if (!rollout.draft().users().isEmpty() && !failure.summary().isEmpty()) {
+      return failure.summary() + RolloutNotices.SEE_CONSOLE;
     }
-    String summary = rollout.findings().failure().summary();
-    return summary.isEmpty()
-        ? AutomaticRestarts.withoutNames(rollout.reason(), HIDDEN)
-        : summary + "; " + HIDDEN;
+    return failure.quote() == Findings.Quote.NOTHING
+        ? rollout.reason()
+        : failure.headline() + RolloutNotices.SEE_CONSOLE;
   }
 }

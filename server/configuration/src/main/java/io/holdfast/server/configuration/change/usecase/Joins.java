@@ -1,22 +1,23 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.PermissionGate;
 import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Joining;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutJson;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.change.machine.Run;
 import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Joining;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutJson;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ final class Joins {
     byte[] json = RolloutJson.firstReport(joining, reader.revision(), steps.nowMillis());
     Instance instance =
         RolloutJson.report(key, json)
-            .orElseThrow(() -> StepRunner.invalid("the instance's name and labels are too large"));
+            .orElseThrow(() -> Change.invalid("the instance's name and labels are too large"));
     List<Assignment> held = new ArrayList<>(reader.assignments(instance));
     int heldBefore = held.size();
     Transaction transaction = new Transaction(reader);
@@ -145,7 +146,7 @@ final class Joins {
   private List<Stored> open(
       RolloutReader reader, Permissions permissions, Joining joining, Instance instance) {
     return restarting(reader, joining).stream()
-        .flatMap(one -> reader.find(one.name()).stream())
+        .flatMap(reader::recordOf)
         .filter(one -> one.rollout().isActive())
         .filter(
             one ->

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -8,6 +8,11 @@ import io.holdfast.formats.layers.Overlaps;
 import io.holdfast.formats.layers.Overlaps.Overlap;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Value;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.PinnedView;
@@ -16,12 +21,6 @@ import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Value;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -91,12 +90,7 @@ record LayerOrder(RolloutReader reader, Permissions permissions, ApplicationKeys
     if (overlaps.isEmpty()) {
       return new Revert(inverse, List.of());
     }
-    long before =
-        reader
-                .pair(RolloutKeys.completed(done.draft().id()))
-                .map(KeyValue::createRevision)
-                .orElse(1L)
-            - 1;
+    long before = reader.publicationOf(done.draft().id()) - 1;
     Optional<Map<Octets, StoredValue>> past = past(store, before, done);
     if (past.isEmpty()) {
       return new Revert(
@@ -140,10 +134,7 @@ record LayerOrder(RolloutReader reader, Permissions permissions, ApplicationKeys
             (name, after) ->
                 changes.add(
                     new Change(
-                        key(name),
-                        Optional.empty(),
-                        after.map(LayerOrder::value),
-                        OptionalLong.empty())));
+                        key(name), Optional.empty(), after.map(Value::of), OptionalLong.empty())));
     return new Revert(changes, objections);
   }
 
@@ -204,14 +195,7 @@ record LayerOrder(RolloutReader reader, Permissions permissions, ApplicationKeys
   }
 
   private static StoredValue stored(Value value, long revision) {
-    return new StoredValue(
-        value.bytes(),
-        Optional.of(value.contentType().toString()).filter(type -> !type.isEmpty()),
-        revision);
-  }
-
-  private static Value value(StoredValue stored) {
-    return new Value(stored.value(), Octets.utf8(stored.contentType().orElse("")));
+    return new StoredValue(value.bytes(), value.type(), revision);
   }
 
   private static Octets octets(Key key) {

@@ -1,10 +1,10 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.text.Octets;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Value;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Value;
 import io.holdfast.server.service.Secrecy;
 import io.holdfast.server.service.SecretService;
 import java.util.List;
@@ -25,6 +25,7 @@ final class MaskedKeys {
         caller,
         root,
         changes.stream()
+            .filter(one -> one.newList().isEmpty())
             .flatMap(one -> valuesOf(one.key(), one.before(), one.after()).stream())
             .toList());
   }
@@ -51,12 +52,7 @@ final class MaskedKeys {
     List<SecretService.Value> values =
         Stream.concat(before.stream(), after.stream())
             .distinct()
-            .map(
-                one ->
-                    new SecretService.Value(
-                        name,
-                        one.bytes(),
-                        Optional.of(one.contentType().toString()).filter(type -> !type.isEmpty())))
+            .map(one -> new SecretService.Value(name, one.bytes(), one.type()))
             .toList();
     return values.isEmpty()
         ? List.of(new SecretService.Value(name, Octets.EMPTY, Optional.empty()))

@@ -1,16 +1,17 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import com.google.common.primitives.Bytes;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.SharedLayerList;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.configuration.change.LayerAlerts;
+import io.holdfast.server.configuration.change.RolloutJson;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.Texts;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.LayerAlerts;
-import io.holdfast.server.rollout.RolloutJson;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.Texts;
 import java.util.List;
 
 /**
@@ -77,7 +78,10 @@ final class MirroredKeys {
 
   private static Key moved(Key key, boolean root) {
     boolean moves =
-        root ? EFFECTIVE.stream().anyMatch(range -> range.contains(key)) : RESERVED.contains(key);
+        root
+            ? EFFECTIVE.stream().anyMatch(range -> range.contains(key))
+                && SharedLayerList.ownerOf(key.toString()).isEmpty()
+            : RESERVED.contains(key);
     return moves ? Key.of(Bytes.concat(Key.of(PREFIX).bytes(), key.bytes())) : key;
   }
 }

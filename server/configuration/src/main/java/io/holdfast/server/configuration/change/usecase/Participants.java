@@ -1,10 +1,10 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.rollout.Assignment;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.machine.Findings;
-import io.holdfast.server.rollout.machine.Instance;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.machine.Findings;
+import io.holdfast.server.configuration.change.machine.Instance;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;

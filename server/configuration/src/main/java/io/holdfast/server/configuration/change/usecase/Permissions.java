@@ -1,35 +1,41 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
+import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.rollout.SharedLayerList;
 import io.holdfast.formats.schema.SchemaKey;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Privilege;
 import io.holdfast.server.auth.Role;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Deadline;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Identity;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.machine.Findings;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.usecase.HiddenValues;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Deadline;
-import io.holdfast.server.rollout.Identity;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.machine.Progression;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * Decides what a caller may do with a rollout, from their permissions on the keys that it changes.
  */
 record Permissions(AuthState auth, Caller caller) {
+  private static final KeyRange ASSIGNMENTS = KeyRange.prefix(Assignment.PREFIX);
+
   /** Returns the caller's name, or an empty string without authentication. */
   String user() {
     return caller instanceof Caller.SignedIn known ? known.user() : "";
@@ -39,7 +45,7 @@ record Permissions(AuthState auth, Caller caller) {
     return Identity.of(caller);
   }
 
-  private boolean is(Identity someone) {
+  boolean is(Identity someone) {
     return !user().isEmpty() && identity().isSameAs(someone);
   }
 
@@ -52,8 +58,26 @@ record Permissions(AuthState auth, Caller caller) {
     return auth.isUnrestricted(caller) || auth.allows(caller, keys, kind);
   }
 
+  /** A list of shared layers has the permissions of its application's layers. */
   boolean mayRead(Key key) {
-    return may(KeyRange.single(key), AccessKind.READ);
+    return may(guarding(key), AccessKind.READ);
+  }
+
+  /** Returns the keys whose approval rules and read permission apply to a changed key. */
+  static KeyRange guarding(Key key) {
+    return ownerOfList(key)
+        .map(owner -> KeyRange.prefix(owner.target()))
+        .orElseGet(() -> KeyRange.single(key));
+  }
+
+  private static Optional<ApplicationKeys> ownerOfList(Key key) {
+    return ASSIGNMENTS.contains(key) ? SharedLayerList.ownerOf(key.toString()) : Optional.empty();
+  }
+
+  private static List<KeyRange> writtenBy(Change change) {
+    return ownerOfList(change.key())
+        .map(owner -> owner.ownPrefixes().stream().map(KeyRange::prefix).toList())
+        .orElseGet(() -> List.of(KeyRange.single(change.key())));
   }
 
   boolean mayWriteLayers(Rollout rollout) {
@@ -127,7 +151,7 @@ record Permissions(AuthState auth, Caller caller) {
    * Returns a rollout of several applications without the layers that the caller may not read. If
    * it removes a layer, it also hides the rollout's reason.
    */
-  Rollout withoutOthers(Rollout rollout) {
+  private Rollout withoutOthers(Rollout rollout) {
     List<String> all = rollout.draft().reached();
     List<String> known = all.stream().filter(layer -> mayReadSome(List.of(layer))).toList();
     if (known.size() == all.size()) {
@@ -135,11 +159,25 @@ record Permissions(AuthState auth, Caller caller) {
     }
     // Hide the stored reason, such as why the rollout was rolled back. It can name instances and
     // keys of applications that the caller may not read.
-    String reason =
-        rollout.reason().isEmpty() ? "" : "only those who may read all its layers see the reason";
+    String hidden = "only those who may read all its layers see the reason";
     return rollout
         .with(rollout.draft().reaching(known))
-        .ended(rollout.state(), reason, rollout.updatedMillis());
+        .showing(
+            rollout.reason().isEmpty() ? "" : hidden,
+            hiding(
+                rollout,
+                hidden,
+                Event.Kind.ABORTED,
+                Event.Kind.ROLLED_BACK,
+                Event.Kind.RESTARTS_STOPPED,
+                Event.Kind.RESTARTS_FAILED));
+  }
+
+  /** Returns a rollout's events, with a text in place of the details of some kinds. */
+  static List<Event> hiding(Rollout rollout, String text, Event.Kind... kinds) {
+    return rollout.events().stream()
+        .map(one -> one.is(kinds) && !one.detail().isEmpty() ? one.withDetail(text) : one)
+        .toList();
   }
 
   /**
@@ -147,7 +185,7 @@ record Permissions(AuthState auth, Caller caller) {
    * layers is not enough: through a property reference, a change can affect a property in any layer
    * that an instance reads.
    */
-  private boolean maySeeFindings(Rollout rollout) {
+  boolean maySeeFindings(Rollout rollout) {
     return mayReadAll(rollout.draft().layers())
         && (mayReadReports(rollout) || mayReadAll(rollout.findings().layers()));
   }
@@ -162,18 +200,15 @@ record Permissions(AuthState auth, Caller caller) {
     return may(KeyRange.prefix(RolloutKeys.INSTANCES + application + "/"), AccessKind.READ);
   }
 
-  private boolean mayReadAll(List<String> prefixes) {
+  boolean mayReadAll(List<String> prefixes) {
     return prefixes.stream().allMatch(one -> may(KeyRange.prefix(one), AccessKind.READ));
   }
 
   private static Rollout withoutNames(Rollout rollout) {
-    int untried = rollout.reason().indexOf(Progression.UNTRIED);
-    String reason =
-        untried < 0
-            ? rollout.reason()
-            : rollout.reason().substring(0, untried) + Progression.UNTRIED;
+    Findings.Failure failure = rollout.findings().failure();
     return rollout
-        .ended(rollout.state(), reason, rollout.updatedMillis())
+        .because(
+            failure.quote() == Findings.Quote.PROPERTIES ? failure.headline() : rollout.reason())
         .with(rollout.findings().onlyCounted());
   }
 
@@ -183,23 +218,22 @@ record Permissions(AuthState auth, Caller caller) {
    * see them.
    */
   private Rollout withoutSchemaFindings(Rollout rollout) {
-    String violation = EtcdError.SCHEMA_VIOLATION.text();
+    Findings.Failure failure = rollout.findings().failure();
     boolean starter =
         is(new Identity(rollout.start().user(), rollout.start().signature().subject()))
             && rollout.start().signature().authRevision() > 0;
-    return rollout.reason().startsWith(violation)
+    return failure.quote() == Findings.Quote.VALUES
             && !starter
             && HiddenValues.areHiddenFrom(auth, caller)
-        ? rollout.ended(
-            rollout.state(),
-            violation + "; start it again to see the findings",
-            rollout.updatedMillis())
+        ? rollout.because(
+            EtcdError.SCHEMA_VIOLATION.text() + "; start it again to see the findings")
         : rollout;
   }
 
   boolean mayChange(List<Change> changes) {
     return changes.stream()
-        .allMatch(one -> mayRead(one.key()) && may(KeyRange.single(one.key()), AccessKind.WRITE));
+        .flatMap(one -> writtenBy(one).stream())
+        .allMatch(keys -> may(keys, AccessKind.READ) && may(keys, AccessKind.WRITE));
   }
 
   boolean mayChange(RolloutReader reader, Rollout rollout) {
@@ -222,8 +256,10 @@ record Permissions(AuthState auth, Caller caller) {
    */
   void checkChanges(List<Change> changes) {
     for (Change change : changes) {
-      auth.checkKeys(caller, KeyRange.single(change.key()), AccessKind.READ);
-      auth.checkKeys(caller, KeyRange.single(change.key()), AccessKind.WRITE);
+      for (KeyRange keys : writtenBy(change)) {
+        auth.checkKeys(caller, keys, AccessKind.READ);
+        auth.checkKeys(caller, keys, AccessKind.WRITE);
+      }
     }
   }
 

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Layer;
@@ -7,6 +7,18 @@ import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Preview;
+import io.holdfast.server.configuration.change.Preview.Action;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.configuration.model.Plan;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.AssumedWrites;
@@ -15,25 +27,12 @@ import io.holdfast.server.member.replica.WriteRequest;
 import io.holdfast.server.member.usecase.HiddenValues;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.Value;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.Plan;
-import io.holdfast.server.service.PlanService;
-import io.holdfast.server.service.Preview;
-import io.holdfast.server.service.Preview.Action;
-import io.holdfast.server.service.Preview.Finding;
-import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.service.SecretService;
+import io.holdfast.server.service.WriteFinding;
+import io.holdfast.server.service.WriteFinding.Kind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,6 +44,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Computes one preview of changes, without writing them. It first computes the property changes and
@@ -75,7 +75,6 @@ final class PreviewRun {
   private final Requester who;
   private final Permissions permissions;
   private final Previews.Request request;
-  private final SecretService secrets;
   private final Set<String> masked = new HashSet<>();
   private final AssumedWrites written = new AssumedWrites();
   private final WritePreview.Series series;
@@ -85,8 +84,7 @@ final class PreviewRun {
   private Plan plan;
   private Optional<String> draftId = Optional.empty();
 
-  PreviewRun(StepRunner steps, Requester who, Previews.Request request, SecretService secrets) {
-    this.secrets = secrets;
+  PreviewRun(StepRunner steps, Requester who, Previews.Request request) {
     this.steps = steps;
     this.who = who;
     this.permissions = steps.permissions(who.caller());
@@ -99,14 +97,15 @@ final class PreviewRun {
    * changes and any draft. The second half is {@link #passChain}, which runs the checks that every
    * write goes through. Must be called from a task of {@code ClientWork}.
    */
-  PreviewRun prepare(RolloutReader reader, PlanService plans) {
+  PreviewRun prepare(RolloutReader reader) {
     storeRevision = reader.revision();
     if (!request.storedDraft().isEmpty()) {
       Queries queries = new Queries(steps, reader, permissions);
       Name name = new Name(request.storedDraft(), "");
       Rollout rollout = queries.find(name);
       addStored(reader, rollout);
-      Queries.DraftPlan ofDraft = queries.plan(name, rollout, plans, request.options());
+      DraftPlans.DraftPlan ofDraft =
+          new DraftPlans(steps, reader, permissions).forReview(name, rollout, request.options());
       plan = ofDraft.plan();
       draftId = ofDraft.idToApprove();
       return this;
@@ -117,7 +116,13 @@ final class PreviewRun {
       assume(valid, transaction(unreported, reader, readable(valid)));
     }
     request.revisions().forEach(changes -> add(reader, changes));
-    plan = plans.ofChanges(who.caller(), storeRevision, planned, request.options());
+    plan =
+        steps.checks().plans().ofChanges(who.caller(), storeRevision, planned, request.options());
+    return this;
+  }
+
+  PreviewRun editPlan(UnaryOperator<Plan> edit) {
+    plan = edit.apply(plan);
     return this;
   }
 
@@ -128,7 +133,7 @@ final class PreviewRun {
     for (Change change : Uploads.checkLimits(steps.member().config(), changes, preview)) {
       if (isHidden(change.key())) {
         preview.add(
-            Finding.refusal(
+            WriteFinding.refusal(
                 Kind.RESERVED_KEY, change.key().toString(), ApprovalCheck.RESERVED_CAUSE));
       } else {
         valid.add(change);
@@ -151,7 +156,7 @@ final class PreviewRun {
     if (request.draft().isPresent()) {
       NewDraft draft = withTarget(request.draft().get(), valid);
       List<Change> effective =
-          new Drafts(steps).preview(reader, permissions, draft, valid, preview);
+          new Drafts(steps, reader).preview(permissions, draft, valid, preview);
       steps.gate().report(who, steps.approval(reader, effective), false, preview);
       txn = transaction(preview, store, effective);
     } else {
@@ -160,10 +165,11 @@ final class PreviewRun {
       txn = transaction.build();
       for (Rollout altered : new ApprovedEffects(steps, reader).alteredBy(txn, permissions)) {
         String cause = "this rolls back " + ApprovedEffects.describe(altered, permissions);
-        preview.add(new Finding(Kind.OTHER, false, "", "", cause + ", whose effect it alters"));
+        preview.add(
+            new WriteFinding(Kind.OTHER, false, "", "", cause + ", whose effect it alters"));
       }
       if (steps.commands().isFullFor(txn)) {
-        preview.add(Finding.refusal(Kind.SPACE, "", "the store is full"));
+        preview.add(WriteFinding.refusal(Kind.SPACE, "", "the store is full"));
       }
     }
     revisions.add(new Revision(writes(held, changes), txn, preview, mayWrite));
@@ -182,27 +188,36 @@ final class PreviewRun {
     boolean mayWrite = checkPermissions(checked, preview) && readable.size() == all.size();
     if (rollout.canStart()) {
       if (readable.size() < all.size()) {
-        preview.add(Finding.refusal(Kind.PERMISSION, "", "you may not read all keys of the draft"));
+        preview.add(
+            WriteFinding.refusal(Kind.PERMISSION, "", "you may not read all keys of the draft"));
       }
-      if (rollout.draft().isRejected()) {
-        preview.add(Finding.refusal(Kind.OTHER, "", "the draft was rejected"));
+      if (rollout.isRejected()) {
+        preview.add(WriteFinding.refusal(Kind.OTHER, "", "the draft was rejected"));
       }
-      reader.conflicts(readable).forEach(key -> preview.add(Drafts.conflict(key)));
+      new Publication(steps, reader)
+          .conflicts(rollout, readable)
+          .forEach(key -> preview.add(Drafts.conflict(key)));
       addApproval(rollout, steps.approval(reader, all, permissions::mayRead), preview);
     }
     List<Preview.Write> writes = readable.stream().map(one -> write(one, one.before())).toList();
-    masked.addAll(MaskedKeys.among(secrets, who.caller(), Optional.of(rollout.root()), readable));
-    revisions.add(new Revision(writes, transaction(preview, reader, checked), preview, mayWrite));
+    masked.addAll(
+        MaskedKeys.among(steps.secrets(), who.caller(), Optional.of(rollout.root()), readable));
+    revisions.add(
+        new Revision(
+            writes,
+            transaction(preview, reader, Publication.ofValues(rollout, checked)),
+            preview,
+            mayWrite));
   }
 
   private void addApproval(Rollout draft, Approval approval, WritePreview preview) {
     Optional<String> invalid = approval.whyInvalid(permissions.auth(), draft);
-    invalid.ifPresent(reason -> preview.add(new Finding(Kind.OTHER, false, "", "", reason)));
+    invalid.ifPresent(reason -> preview.add(new WriteFinding(Kind.OTHER, false, "", "", reason)));
     if (invalid.isPresent() || approval.lacksApprover(permissions.auth(), draft)) {
       steps.gate().report(who, approval, true, preview);
     } else if (!approval.effects().besideOthers(draft, approval).same()) {
       preview.add(
-          new Finding(Kind.OTHER, !who.has(Exemption.EMERGENCY), "", "", Approval.DISTURBED));
+          new WriteFinding(Kind.OTHER, !who.has(Exemption.EMERGENCY), "", "", Approval.DISTURBED));
     }
   }
 
@@ -268,7 +283,7 @@ final class PreviewRun {
                       + " more"
                       + (layer.isEmpty() ? "" : " in its layer");
           preview.add(
-              Finding.refusal(
+              WriteFinding.refusal(
                   Kind.PERMISSION,
                   first.toString(),
                   "you may not " + (readable ? "write" : "read") + " this key" + others));
@@ -316,7 +331,9 @@ final class PreviewRun {
       if (storedBytes > STORED_BYTES_MAX || writes.size() == changes.size()) {
         masked.addAll(
             WorkMeter.part(
-                () -> MaskedKeys.of(secrets, who.caller(), request.options().prefix(), values)));
+                () ->
+                    MaskedKeys.of(
+                        steps.secrets(), who.caller(), request.options().prefix(), values)));
         values.clear();
         storedBytes = 0;
       }
@@ -379,7 +396,7 @@ final class PreviewRun {
    * sees every approval rule, because a refused write would name it too. Others see only the rules
    * that they may list.
    */
-  private List<Finding> findings(Revision revision) {
+  private List<WriteFinding> findings(Revision revision) {
     return revision.preview.findings().stream()
         .filter(
             one ->

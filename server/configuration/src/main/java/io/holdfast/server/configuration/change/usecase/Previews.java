@@ -1,22 +1,23 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Preview;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.configuration.check.PlanService;
 import io.holdfast.server.memory.ResponseMemory;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
-import io.holdfast.server.service.Extensions;
-import io.holdfast.server.service.PlanService;
-import io.holdfast.server.service.Preview;
+import io.holdfast.server.mvcc.KeyRange;
+import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
-import io.holdfast.server.service.SecretService;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Reports what a write, a new draft or the start of a stored one would do (docs/adr/0078). */
-public final class Previews {
+/** Reports what a write, a new draft or the start of a stored one would do (docs/adr/0070). */
+public record Previews(StepRunner steps) {
   /**
    * The changes to preview, as sent in the {@code PreviewRequest} of previews.proto.
    *
@@ -37,21 +38,12 @@ public final class Previews {
       Map<String, Long> usage,
       long sizeBytes) {}
 
-  private final StepRunner steps;
-  private final Extensions extensions;
-
-  Previews(StepRunner steps, Extensions extensions) {
-    this.steps = steps;
-    this.extensions = extensions;
-  }
-
   /**
    * Runs a preview. Like a real write, it gives up the shared worker threads between its checks, so
    * that other users' requests can run.
    */
   public CompletionStage<Response<Preview>> preview(
       Requester who, Request request, Optional<ResponseMemory> memory) {
-    PlanService plans = extensions.get(PlanService.class);
     return steps
         .clientWork()
         .admit(
@@ -63,9 +55,36 @@ public final class Previews {
                     .respond(
                         who.caller(),
                         memory,
-                        store ->
-                            new PreviewRun(steps, who, request, extensions.get(SecretService.class))
-                                .prepare(new RolloutReader(store), plans))
+                        store -> prepare(who, request, new RolloutReader(store)))
                     .thenCompose(PreviewRun::passChain));
+  }
+
+  private PreviewRun prepare(Requester who, Request request, RolloutReader reader) {
+    PlannerMasks masks = masks(who.caller(), reader);
+    // The values of a stored draft are not in the keys by which the masks are decided.
+    Caller planner =
+        request.storedDraft().isEmpty() ? masks.auth().asPlanner(who.caller()) : who.caller();
+    if (planner.equals(who.caller())) {
+      return new PreviewRun(steps, who, request).prepare(reader);
+    }
+    return new PreviewRun(steps, who.by(planner), request).prepare(reader).editPlan(masks::mask);
+  }
+
+  /** Reads the keys under a prefix that the caller may read or plan, with their secrets masked. */
+  public CompletionStage<Response<List<KeyValue>>> maskedKeys(
+      Caller caller, String prefix, Optional<ResponseMemory> memory) {
+    return steps
+        .clientWork()
+        .respond(
+            caller,
+            memory,
+            store ->
+                new Response<>(
+                    steps.member().header(store.revision()),
+                    masks(caller, new RolloutReader(store)).read(KeyRange.prefix(prefix))));
+  }
+
+  private PlannerMasks masks(Caller caller, RolloutReader reader) {
+    return new PlannerMasks(steps.member().applier().auth(), caller, steps.secrets(), reader);
   }
 }

@@ -1,37 +1,26 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
-import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
-import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.change.machine.Findings;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Diff;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.KeyDiff;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Overlay;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.mvcc.KeyValue;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.approval.ApprovalRules;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.Names;
-import io.holdfast.server.rollout.machine.Progression;
-import io.holdfast.server.rollout.machine.Restarts;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Diff;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.KeyDiff;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Overlay;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
-import io.holdfast.server.service.Plan;
-import io.holdfast.server.service.PlanService;
-import io.holdfast.server.service.SecretService;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -40,92 +29,63 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Answers queries about drafts and rollouts, limited to what one caller may see. */
 record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) {
   private static final int LISTED_MAX = 1_000;
   private static final int EVIDENCE_MAX = 100;
-  private static final int NAMES_MAX = 100;
 
   Status get(Name name) {
     Rollout found = steps.lookup(reader, permissions).find(name, any -> true).rollout();
     Rollout rollout = found.state() == Rollout.State.DRAFT ? reader.withUsers(found) : found;
-    List<Change> changes = rollout.canStart() ? reader.changes(rollout.draft()) : List.of();
-    List<Key> conflicts =
-        reader.conflicts(changes.stream().filter(one -> permissions.mayRead(one.key())).toList());
-    boolean manages = permissions.mayWriteLayers(rollout);
-    List<Instance> reporting = reader.instances(rollout);
-    Set<String> users = InstancesOfUsers.applicationsOf(rollout);
-    Predicate<Instance> known =
-        one ->
-            permissions.mayReadReports(one.application())
-                || (manages && !users.contains(one.application()));
-    List<Instance> instances =
-        reporting.stream()
-            .filter(one -> manages || known.test(one))
-            .map(one -> known.test(one) ? one : one.anonymous())
-            .toList();
-    Participants all = Participants.of(reporting, reader.assignments(rollout));
-    boolean active = rollout.isActive();
-    boolean named = reporting.stream().allMatch(known);
-    List<String> candidates =
-        active
-            ? Progression.restartCandidates(rollout.run(), all.eligible(), all.assigned()).stream()
-                .map(Instance::name)
-                .toList()
-            : List.of();
-    Approval approval = approvalOf(changes);
-    Status review =
-        review(active ? rollout.with(all.findings(rollout, EVIDENCE_MAX)) : rollout, approval);
-    return new Status(
-        review.rollout(),
-        // A caller who may approve gets the ID to send with the approval: the draft's ID, possibly
-        // followed by a digest of its property changes. For an ended rollout that needs no
-        // approval, return the plain draft ID. A client that waits for the rollout to end compares
-        // this ID with the one it got at the start.
-        review.mayApprove() && (review.needsApproval() || !rollout.hasEnded())
-            ? approval.effects().reviewId(rollout, approval, permissions)
-            : review.draftId(),
-        review.needsApproval(),
-        review.mayApprove(),
-        instances,
-        all.assigned().keySet(),
-        conflicts,
-        waitingFor(rollout, all, named),
-        Names.of(stillRunning(rollout, all), named ? NAMES_MAX : 0),
-        Names.of(candidates, named ? NAMES_MAX : 0),
-        0,
-        Reverts.inEffect(steps.index(), reader, rollout)
-            .filter(permissions::maySee)
-            .map(Rollout::title)
-            .orElse(""));
-  }
-
-  private String waitingFor(Rollout rollout, Participants all, boolean named) {
-    Optional<Restarts.Inputs> inputs =
-        new AutomaticRestarts(steps, reader).inputs(rollout, all.eligible());
-    if (inputs.isPresent()) {
-      return new Restarts(
-              rollout.run(), all.eligible(), all.assigned(), inputs.get(), Progression.Elapsed.NONE)
-          .waitingFor(named);
+    Uptakes uptakes = new Uptakes(steps, reader, permissions);
+    Uptake uptake = uptakes.of(rollout);
+    if (rollout.isActive()) {
+      List<Instance> chosen =
+          uptakes.reporting(rollout).stream()
+              .filter(one -> uptake.chosen().contains(one.id()))
+              .toList();
+      rollout = rollout.with(Findings.of(rollout.run(), chosen, EVIDENCE_MAX));
     }
-    return rollout.isActive()
-        ? Progression.waitingFor(rollout.run(), all.eligible(), all.assigned(), named)
-        : "";
+    Status status = statusOf(rollout, uptake);
+    if (rollout.canStart()) {
+      Approval approval = approvalOf(reader.changes(rollout.draft()));
+      Status.Review review = review(rollout, approval);
+      // A client that waits for a rollout to end compares the ID with the one that it got at the
+      // start.
+      boolean reviews = review.mayApprove() && (review.needsApproval() || !rollout.hasEnded());
+      status =
+          status
+              .with(review)
+              .withId(
+                  reviews
+                      ? approval.effects().reviewId(rollout, approval, permissions)
+                      : status.draftId());
+    }
+    return status.with(Actions.of(steps, reader, permissions.caller(), status));
   }
 
-  /**
-   * Returns the names of the instances that still run with the changes of a run that was rolled
-   * back.
-   */
-  private List<String> stillRunning(Rollout rollout, Participants all) {
-    Set<String> started = reader.startedWith(rollout.draft());
-    return all.eligible().stream()
-        .filter(one -> started.contains(one.id()) && !all.assigned().containsKey(one.id()))
-        .filter(one -> !one.stopping())
-        .map(Instance::name)
-        .toList();
+  /** Returns a rollout's status without a review of its draft, and without actions. */
+  Status statusOf(Rollout rollout, Uptake uptake) {
+    String revertedBy = new Reverts(steps, reader).inEffect(rollout).orElse("");
+    String asker =
+        rollout.draft().deadline().isPending() && revertedBy.isEmpty()
+            ? new DeadlineSteps(steps, reader)
+                .requestToKeep(rollout)
+                .filter(one -> !one.isRejected())
+                .map(one -> one.draft().author())
+                .orElse("")
+            : "";
+    return new Status(
+        permissions.shown(rollout),
+        rollout.draft().id(),
+        Status.Review.of(rollout.timeline().approversOfRun(), false),
+        uptake,
+        revertedBy,
+        asker,
+        Map.of());
   }
 
   /**
@@ -133,7 +93,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
    * read are examined. For a possible reviewer, who may write at least one of the keys, all values
    * are examined, so that the result matches the check that runs when they approve.
    */
-  private Approval approvalOf(List<Change> changes) {
+  Approval approvalOf(List<Change> changes) {
     boolean reviewer = isReviewer(changes);
     return steps.approval(reader, changes, key -> reviewer || permissions.mayRead(key));
   }
@@ -142,27 +102,37 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     return changes.stream().anyMatch(one -> permissions.mayChange(List.of(one)));
   }
 
-  /**
-   * Returns a rollout's status, including whether it needs approval and whether the caller may give
-   * it. A draft whose approval no longer counts is shown as not approved.
-   *
-   * @param approval the approval rules that cover the draft's changes; for a rollout that cannot be
-   *     started, pass one that was computed for an empty list of changes
-   */
-  private Status review(Rollout rollout, Approval approval) {
-    Rollout current = approval.withValidApproval(permissions.auth(), rollout);
-    boolean lostApproval = !current.draft().approver().equals(rollout.draft().approver());
-    return new Status(
-        permissions.shown(current),
-        lostApproval
-            || rollout.draft().isRejected()
-            || approval.lacksApprover(permissions.auth(), rollout),
-        mayApprove(rollout, approval));
-  }
-
-  private boolean mayApprove(Rollout rollout, Approval approval) {
-    return (approval.hasImpliedRule() || isReviewer(approval.changes()))
-        && approval.objection(permissions, rollout).isEmpty();
+  /** Finds what a draft still needs, and whether it waits for the caller. */
+  Status.Review review(Rollout draft, Approval approval) {
+    Publication publication = new Publication(steps, reader);
+    List<Key> conflicts =
+        publication.conflicts(
+            draft,
+            approval.changes().stream().filter(one -> permissions.mayRead(one.key())).toList());
+    String outdated = publication.whyOutdated(draft).orElse("");
+    boolean possible = conflicts.isEmpty() && outdated.isEmpty();
+    boolean altered = approval.isOutdated(draft);
+    boolean needsApproval =
+        altered || draft.isRejected() || approval.lacksApprover(permissions.auth(), draft);
+    List<String> approvers = altered ? List.of() : approval.approvers(permissions.auth(), draft);
+    boolean mayApprove =
+        possible
+            && (approval.hasImpliedRule() || isReviewer(approval.changes()))
+            && approval.objection(permissions, draft).isEmpty();
+    boolean waits = possible && needsApproval && !draft.isRejected();
+    boolean inInbox =
+        permissions.is(draft.draft().writtenBy())
+            ? !waits
+            : waits && mayApprove && !approvers.contains(permissions.user());
+    return new Status.Review(
+        approvers.isEmpty() && !(altered && possible) && draft.hasEnded()
+            ? draft.timeline().approversOfRun()
+            : approvers,
+        needsApproval,
+        mayApprove,
+        conflicts,
+        outdated,
+        inInbox && !draft.hasEnded());
   }
 
   /**
@@ -204,37 +174,37 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     Map<String, Integer> counts = new HashMap<>();
     Map<String, Integer> turns = new HashMap<>();
     known.forEach(one -> turns.put(one.name(), counts.merge(one.scope(), 1, Integer::sum)));
-    return known.stream()
-        .filter(one -> turns.get(one.name()) <= LISTED_MAX)
-        .sorted(Comparator.comparing(one -> turns.get(one.name())))
-        .flatMap(one -> reader.find(one.name()).stream())
-        .filter(one -> permissions.maySee(one.rollout()) && wanted.test(one.rollout()))
-        .limit(limit)
-        .sorted(Comparator.comparingLong(Stored::modRevision).reversed())
-        .map(Stored::rollout)
-        .map(
-            one ->
-                review && one.canStart()
-                    ? WorkMeter.part(() -> review(one, approvalOf(reader.changes(one.draft()))))
-                    : Status.of(permissions.shown(WorkMeter.part(() -> withCurrentApproval(one)))))
-        .toList();
+    List<Rollout> listed =
+        known.stream()
+            .filter(one -> turns.get(one.name()) <= LISTED_MAX)
+            .sorted(Comparator.comparing(one -> turns.get(one.name())))
+            .flatMap(reader::recordOf)
+            .filter(one -> permissions.maySee(one.rollout()) && wanted.test(one.rollout()))
+            .limit(limit)
+            .sorted(
+                Comparator.comparingLong(Stored::modRevision)
+                    .thenComparingLong(one -> one.rollout().draft().createdMillis())
+                    .reversed())
+            .map(Stored::rollout)
+            .toList();
+    Status[] statuses = new Status[listed.size()];
+    for (List<Integer> environment :
+        IntStream.range(0, listed.size())
+            .boxed()
+            .collect(Collectors.groupingBy(at -> listed.get(at).scope()))
+            .values()) {
+      Uptakes uptakes = new Uptakes(steps, reader, permissions);
+      environment.forEach(
+          at -> statuses[at] = WorkMeter.part(() -> listed(listed.get(at), uptakes, review)));
+    }
+    return List.of(statuses);
   }
 
-  List<RolloutUseCases.ListRequest> listRequests() {
-    return WaitingList.all(steps, reader, one -> permissions.mayReadSome(one.ownPrefixes()))
-        .stream()
-        .limit(LISTED_MAX)
-        .map(
-            one ->
-                new RolloutUseCases.ListRequest(
-                    one.application(), one.proposal(), one.objection(permissions).isEmpty()))
-        .toList();
-  }
-
-  private Rollout withCurrentApproval(Rollout one) {
-    return one.canStart() && !one.draft().approver().isEmpty()
-        ? approvalOf(reader.changes(one.draft())).withValidApproval(permissions.auth(), one)
-        : one;
+  private Status listed(Rollout one, Uptakes uptakes, boolean review) {
+    Status status = statusOf(one, uptakes.briefly(one));
+    return one.canStart() && (review || !one.timeline().approvals().isEmpty())
+        ? status.with(review(one, approvalOf(reader.changes(one.draft()))))
+        : status;
   }
 
   /** Finds a rollout by name, preferring a draft to an ended rollout of the same name. */
@@ -242,116 +212,14 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
     return steps.lookup(reader, permissions).find(name, Rollout::canStart).rollout();
   }
 
-  /**
-   * A draft's property changes. If the draft awaits the caller's approval, it also has the ID with
-   * which to approve exactly these changes.
-   */
-  record DraftPlan(Plan plan, Optional<String> idToApprove) {}
-
-  /**
-   * Returns the property changes of a draft, with notes for an approver. A client gets the draft's
-   * ID and these changes in separate requests, so a note warns if the changes have been altered
-   * since that ID was issued.
-   */
-  DraftPlan plan(Name name, Rollout rollout, PlanService plans, PlanService.Options options) {
-    Plan plan = plan(rollout, plans, options).withNotes(noteOf(rollout));
-    if (!rollout.canStart()) {
-      return new DraftPlan(plan, Optional.empty());
-    }
-    Approval approval = approvalOf(reader.changes(rollout.draft()));
-    List<String> notes = new ArrayList<>(TemporaryChanges.notesOn(rollout));
-    Set<String> expiring = approval.effects().effectFor(permissions, rollout, approval).expiring();
-    if (!expiring.isEmpty()) {
-      notes.add(
-          "the new value of "
-              + Texts.keys(expiring.stream().map(Key::of).toList())
-              + " depends on a key with a lease; when that ends, another stored value takes effect without approval");
-    }
-    Optional<String> idToApprove =
-        mayApprove(rollout, approval) && review(rollout, approval).needsApproval()
-            ? Optional.of(approval.effects().reviewId(rollout, approval, permissions))
-            : Optional.empty();
-    name.reviewedId(rollout)
-        .flatMap(given -> idToApprove.filter(current -> !current.equals(given)))
-        .ifPresent(
-            current ->
-                notes.add(
-                    "other changes have altered the effect; to approve this plan, use the ID "
-                        + current));
-    return new DraftPlan(plan.withNotes(notes), idToApprove);
-  }
-
-  /**
-   * Returns the note stored with a draft, as a list of at most one text. The note can name keys of
-   * the changed layers, so it is left out unless the caller may read all of those layers.
-   */
-  private List<String> noteOf(Rollout rollout) {
-    boolean readable =
-        rollout.draft().layers().stream()
-            .allMatch(layer -> permissions.may(KeyRange.prefix(layer), AccessKind.READ));
-    return reader.pair(RolloutKeys.note(rollout.draft().id())).stream()
-        .filter(any -> readable)
-        .map(pair -> Key.of(pair.value()).toString())
-        .toList();
-  }
-
-  private Plan plan(Rollout rollout, PlanService plans, PlanService.Options options) {
-    List<Change> all = reader.changes(rollout.draft());
-    // For a draft of several applications, remove the keys that the caller may not read. Otherwise
-    // the plan would get a note about those keys that names other applications' layers.
-    List<Change> changes =
-        rollout.isWide()
-            ? all.stream().filter(one -> permissions.mayRead(one.key())).toList()
-            : all;
-    return plan(rollout, Change.asWrites(changes), plans, options)
-        .withNotes(
-            changes.size() == all.size()
-                ? List.of()
-                : List.of("changes to keys that you may not read are left out"));
-  }
-
-  /**
-   * Computes the plan of a rollout's writes. A completed rollout is compared with the revision
-   * before the one that wrote it.
-   */
-  private Plan plan(
-      Rollout rollout,
-      Map<Octets, Optional<StoredValue>> writes,
-      PlanService plans,
-      PlanService.Options options) {
-    long revision = reader.revision();
-    if (rollout.state() == Rollout.State.COMPLETED) {
-      revision =
-          reader
-                  .pair(RolloutKeys.completed(rollout.draft().id()))
-                  .map(KeyValue::createRevision)
-                  .orElse(0L)
-              - 1;
-      if (revision < Math.max(1, steps.member().store().compactRevision())) {
-        String note =
-            "the properties that it changed are no longer known: its revision was compacted";
-        Set<String> keys =
-            writes.keySet().stream().map(Octets::toString).collect(Collectors.toSet());
-        return new Plan(
-            List.of(),
-            List.of(note),
-            Optional.empty(),
-            false,
-            false,
-            new Plan.SecretKeys(Set.of(), keys));
-      }
-    }
-    return plans.ofChanges(
-        permissions.caller(), revision, List.of(writes), options.withPrefix(rollout.root()));
-  }
-
-  Diff diff(Name name, int part, SecretService secrets) {
+  Diff diff(Name name, int part) {
     Rollout rollout = find(name);
     checkPart(part, rollout.draft().parts());
-    boolean completed = rollout.state() == Rollout.State.COMPLETED;
+    boolean completed = rollout.state() == Rollout.State.COMPLETED || rollout.is(Purpose.Kind.KEEP);
     List<Change> changes = readable(rollout.draft().id(), part);
     Set<String> masked =
-        MaskedKeys.among(secrets, permissions.caller(), Optional.of(rollout.root()), changes);
+        MaskedKeys.among(
+            steps.secrets(), permissions.caller(), Optional.of(rollout.root()), changes);
     List<KeyDiff> keys =
         changes.stream()
             .map(
@@ -371,12 +239,12 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
    */
   Overlay overlay(String draftId, int part) {
     if (!Assignment.ID.matcher(draftId).matches()) {
-      throw StepRunner.invalid("expected the ID of a draft");
+      throw Change.invalid("expected the ID of a draft");
     }
-    Optional<KeyValue> completed = reader.pair(RolloutKeys.completed(draftId));
+    long published = reader.publicationOf(draftId);
     int parts = reader.count(RolloutKeys.parts(draftId));
-    if (completed.isPresent() || parts == 0) {
-      return new Overlay(0, List.of(), completed.map(KeyValue::createRevision).orElse(0L));
+    if (published > 0 || parts == 0) {
+      return new Overlay(0, List.of(), published);
     }
     checkPart(part, parts);
     return new Overlay(parts, readable(draftId, part), 0);
@@ -390,7 +258,7 @@ record Queries(StepRunner steps, RolloutReader reader, Permissions permissions) 
 
   private static void checkPart(int part, int parts) {
     if (part < 0 || part >= parts) {
-      throw StepRunner.invalid("the draft has the parts 0 to " + (parts - 1));
+      throw Change.invalid("the draft has the parts 0 to " + (parts - 1));
     }
   }
 

@@ -1,27 +1,32 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
+import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.configuration.change.ChangeCodec;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Identity;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Signature;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.change.machine.Restarts;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.check.instance.OutdatedInstances.Outdated;
+import io.holdfast.server.configuration.model.DeclaredProfiles;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.usecase.DeclaredProfiles;
-import io.holdfast.server.member.usecase.OutdatedInstances;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.ChangeCodec;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Rejection;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Signature;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.Restarts;
-import io.holdfast.server.rollout.machine.Run;
 import io.holdfast.server.service.Requester;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +37,6 @@ import java.util.Set;
  * end.
  */
 record Restarting(StepRunner steps, RolloutReader reader) {
-  private static final int MESSAGE_CHARS_MAX = 1_000;
   private static final int NAME_DIGITS = 8;
 
   /**
@@ -87,13 +91,12 @@ record Restarting(StepRunner steps, RolloutReader reader) {
    * because they get only values that are already stored. The result is empty if no instance needs
    * one.
    */
-  StepRunner.Attempt<Optional<Rollout>> request(
-      Requester who, String layer, Run.Options options, OutdatedInstances states) {
+  StepRunner.Attempt<Optional<Rollout>> request(Requester who, String layer, Run.Options options) {
     ApplicationKeys place = RolloutKeys.parseTarget(layer);
     Permissions permissions = steps.permissions(who.caller());
     permissions.auth().checkKeys(who.caller(), KeyRange.prefix(layer), AccessKind.READ);
     permissions.auth().checkKeys(who.caller(), KeyRange.prefix(layer), AccessKind.WRITE);
-    new DeclaredProfiles(steps.member(), steps.directories(), reader.view(), who.caller())
+    new DeclaredProfiles(steps.member(), steps.checks().directories(), reader.view(), who.caller())
         .requireForRead(place.withoutProfile(), Reach.profileOf(layer).stream().toList());
     long now = steps.nowMillis();
     Signature signature = Signature.of(permissions.auth(), who.caller());
@@ -102,12 +105,11 @@ record Restarting(StepRunner steps, RolloutReader reader) {
             place.withoutProfile(),
             List.of(layer),
             List.of(),
-            Texts.shortened(who.annotation().message(), MESSAGE_CHARS_MAX),
-            new Rollout.Start(permissions.user(), now, false, false, signature),
+            Texts.shortened(who.annotation().message(), Drafts.MESSAGE_CHARS_MAX),
+            new Rollout.Start(permissions.user(), now, false, signature),
             Run.of(steps.newId(), List.of(), 0, options));
     List<Instance> reporting = reader.instances(restart);
-    AwaitedRestarts.Found waiting =
-        new AwaitedRestarts(steps, reader, states).toRestart(restart, reporting);
+    List<Instance> waiting = toRestart(restart, reporting);
     if (reporting.isEmpty()) {
       who.notes()
           .accept(
@@ -115,20 +117,55 @@ record Restarting(StepRunner steps, RolloutReader reader) {
                   + Texts.shortened(layer)
                   + "; check the names of the application and the profile");
     }
-    if (waiting.count() == 0) {
+    if (waiting.isEmpty()) {
       return steps.nothing(reader, Optional.empty());
     }
-    List<Instance> able = waiting.eligible().stream().filter(Restarting::mayExit).toList();
+    List<Instance> eligible = waiting.stream().filter(Instance::isEligible).toList();
+    List<Instance> able = eligible.stream().filter(Restarting::mayExit).toList();
     requirePossible(able, reporting, options);
     Optional<Rollout> same = alreadyRestarting(restart, able).filter(permissions::maySee);
     if (same.isPresent()) {
       return steps.nothing(reader, same);
     }
     Transaction transaction = new Transaction(reader);
-    Rollout stored = queued(restart, waiting.eligible(), transaction);
+    Rollout stored = queued(restart, eligible, transaction);
     store(stored, transaction);
-    new Drafts(steps).expire(reader, permissions, stored, Set.of(), transaction);
+    new Drafts(steps, reader).expire(permissions, stored, Set.of(), transaction);
     return steps.write(permissions.elevated(who, false), transaction, Optional.of(stored));
+  }
+
+  /**
+   * Returns the instances whose reports lack a stored value, and those that a rollout with restarts
+   * has recorded, because an instance cannot detect every property that is read only at startup.
+   */
+  private List<Instance> toRestart(Rollout restart, List<Instance> reporting) {
+    ApplicationKeys application = reader.resolve(restart.place());
+    List<Summary> withRestarts =
+        (application.isReadByOthers()
+                ? steps.index().under(reader, application.root())
+                : application.owners().stream().flatMap(one -> steps.index().changing(reader, one)))
+            .filter(Summary::restart)
+            .toList();
+    Set<String> noted = new HashSet<>();
+    Set<Outdated> outdated =
+        new HashSet<>(steps.checks().outdated().in(reader.view(), restart.reach()));
+    for (Summary one : withRestarts) {
+      noted.addAll(reader.outdatedBy(one.draftId(), one.state()));
+      if (one.revertWithRestarts()) {
+        WorkMeter.part(() -> reader.find(one.name()))
+            .ifPresent(
+                revert ->
+                    reader
+                        .startedBefore(revert.rollout(), reporting)
+                        .forEach(earlier -> outdated.add(Uptake.keyOf(earlier))));
+      }
+    }
+    return reporting.stream()
+        .filter(
+            one ->
+                !one.stopping()
+                    && (noted.contains(one.id()) || outdated.contains(Uptake.keyOf(one))))
+        .toList();
   }
 
   private static void requirePossible(
@@ -178,11 +215,7 @@ record Restarting(StepRunner steps, RolloutReader reader) {
             ended.draft().reached(),
             "The remaining restarts of " + ended.title(),
             new Rollout.Start(
-                ended.start().user(),
-                ended.start().millis(),
-                false,
-                false,
-                ended.start().signature()),
+                ended.start().user(), ended.start().millis(), false, ended.start().signature()),
             ended.run().withoutStages());
     if (AutomaticRestarts.purposeOf(ended) == Restarts.Purpose.STORED_VALUES) {
       List<Instance> reporting = reader.instances(ended);
@@ -198,15 +231,22 @@ record Restarting(StepRunner steps, RolloutReader reader) {
    * Keeps a completed rollout from restarting further instances. An instance that was already asked
    * to exit still does so, and the rollout waits for its replacement.
    *
-   * @param detail text to append to the stored reason for the stop
+   * @param detail why; may be empty
    */
   StepRunner.Attempt<Rollout> stop(Permissions permissions, Stored stored, String detail) {
     Rollout rollout = stored.rollout();
-    if (!rollout.reason().isEmpty()) {
+    if (rollout.timeline().hasStoppedRestarts()) {
       return steps.nothing(reader, rollout);
     }
-    String reason = AutomaticRestarts.STOPPED + permissions.by() + detail;
-    Rollout stopped = rollout.ended(rollout.state(), reason, rollout.updatedMillis());
+    Rollout stopped =
+        rollout
+            .because(
+                "its restarts were stopped"
+                    + permissions.by()
+                    + (detail.isEmpty() ? "" : ": " + detail))
+            .with(
+                Event.of(
+                    Event.Kind.RESTARTS_STOPPED, permissions.user(), steps.nowMillis(), detail));
     return steps
         .withReserve()
         .write(
@@ -225,25 +265,20 @@ record Restarting(StepRunner steps, RolloutReader reader) {
     String id = steps.newId();
     long now = steps.nowMillis();
     Draft draft =
-        new Draft(
-            id,
-            message,
-            start.user(),
-            start.signature().subject(),
-            now,
-            0,
-            0,
-            1,
-            layers,
-            reached,
-            "",
-            List.of(),
-            Signature.NONE,
-            Rejection.NONE);
+        Draft.of(
+                id,
+                Purpose.RESTART,
+                message,
+                new Identity(start.user(), start.signature().subject()),
+                now,
+                List.of(),
+                1,
+                layers)
+            .reaching(reached);
     return reader
         .withUsers(Rollout.of("restart-" + id.substring(0, NAME_DIGITS), target, draft))
         .started(start, run)
-        .ended(Rollout.State.COMPLETED, "", now);
+        .completed("", now);
   }
 
   private static void store(Rollout restart, Transaction transaction) {

@@ -1,26 +1,28 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
+import io.holdfast.formats.keys.StoredValue;
+import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Present;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.approval.ChosenBranches;
+import io.holdfast.server.configuration.change.approval.WrittenKeys;
+import io.holdfast.server.configuration.change.restore.Restore;
+import io.holdfast.server.configuration.check.PendingRestores;
+import io.holdfast.server.configuration.model.PendingRestore;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.PendingRestores;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.reserved.CompanionKey;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Present;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Value;
-import io.holdfast.server.rollout.approval.ChosenBranches;
-import io.holdfast.server.rollout.approval.WrittenKeys;
-import io.holdfast.server.rollout.restore.Restore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,19 +36,24 @@ import java.util.stream.Collectors;
 /** Computes what a write amounts to after the deadlines of temporary changes. Thread-safe. */
 record RestoreForecast(StepRunner steps) implements PendingRestores {
   @Override
+  public List<PendingRestore> pendingRestores(
+      StoreView store, Caller caller, ApplicationKeys application) {
+    return new TemporaryChanges(steps, new RolloutReader(store))
+        .restoresOf(application, steps.permissions(caller));
+  }
+
+  @Override
+  public Map<Octets, Optional<StoredValue>> lastingValues(
+      StoreView store, Caller caller, List<String> prefixes) {
+    return new TemporaryChanges(steps, new RolloutReader(store))
+        .lastingValues(prefixes, steps.permissions(caller));
+  }
+
+  @Override
   public boolean mayAffect(Operation write) {
-    return steps.index().mayHaveDeadline(one -> isNear(one, write));
-  }
-
-  private boolean isNear(Summary temporary, Operation write) {
-    return ApprovedEffects.inputsOf(
-            steps.gate().rules(), TemporaryChanges.ownerOf(temporary.target()))
-        .stream()
-        .anyMatch(prefix -> writes(write, KeyRange.prefix(prefix)));
-  }
-
-  private static boolean writes(Operation write, KeyRange keys) {
-    return WrittenKeys.of(write).anyMatch(keys::overlaps);
+    return steps
+        .index()
+        .mayHaveDeadline(one -> TemporaryChanges.isNear(one, write, steps.gate().rules()));
   }
 
   @Override
@@ -55,13 +62,14 @@ record RestoreForecast(StepRunner steps) implements PendingRestores {
     RolloutReader reader = new RolloutReader(store);
     List<Summary> near =
         steps.index().withDeadline(reader).stream()
-            .filter(one -> isNear(one, operation))
+            .filter(one -> TemporaryChanges.isNear(one, operation, steps.gate().rules()))
             .sorted(Comparator.comparingLong(Summary::dueMillis))
             .toList();
     // A write of a temporary change's own record is its restore, which must not wait for others.
     if (near.isEmpty()
-        || near.stream()
-            .anyMatch(one -> writes(operation, KeyRange.single(RolloutKeys.record(one.name()))))) {
+        || WrittenKeys.overlap(
+            operation,
+            near.stream().map(one -> KeyRange.single(RolloutKeys.record(one.name()))).toList())) {
       return List.of();
     }
     Command.Txn write = ChosenBranches.of(operation, assumed).write();
@@ -69,11 +77,7 @@ record RestoreForecast(StepRunner steps) implements PendingRestores {
     List<Operation> restores = new ArrayList<>();
     Map<Key, Optional<Value>> rewritten = new LinkedHashMap<>();
     List<Future> futures = new ArrayList<>();
-    for (Rollout done :
-        near.stream()
-            .flatMap(one -> reader.find(one.name()).stream())
-            .map(Stored::rollout)
-            .toList()) {
+    for (Rollout done : near.stream().flatMap(reader::rolloutOf).toList()) {
       // Two temporary changes can have one document, so each restore starts from the earlier ones.
       Map<Key, Optional<Value>> without = valuesAfter(restores, reader, done);
       Map<Key, Optional<Value>> with = valuesAfter(write.success(), reader, done);

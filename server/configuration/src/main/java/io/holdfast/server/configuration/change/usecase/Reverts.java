@@ -1,107 +1,130 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.machine.Run;
+import com.google.common.base.Ascii;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Link;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.RevertRestarts;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
+import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.service.Requester;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/**
- * Names the revert of a rollout, and finds it again. Only its name and its message link a revert to
- * the rollout that it undoes.
- */
-final class Reverts {
-  private Reverts() {}
+/** Creates the revert of a rollout, and finds it again. */
+record Reverts(StepRunner steps, RolloutReader reader) {
 
-  static String nameFor(Rollout done) {
-    return "revert-" + done.title();
+  /** Creates a draft like any other, so that a revert cannot be used to avoid an approval. */
+  StepRunner.Attempt<Status> create(
+      Requester who, String name, boolean force, RevertRestarts restarts) {
+    Permissions permissions = steps.permissions(who.caller());
+    Rollout done =
+        steps
+            .lookup(reader, permissions)
+            .find(new Name(name, ""), one -> one.state() == Rollout.State.COMPLETED)
+            .rollout();
+    if (done.state() != Rollout.State.COMPLETED) {
+      throw StepRunner.wrongState(done, "only a completed rollout can be reverted");
+    }
+    if (!done.draft().purpose().changesValues()) {
+      throw StepRunner.wrongState(done, "it has changed no key, so there is nothing to revert");
+    }
+    // An instance keeps its list if the key is deleted, so the revert of a first list is an empty
+    // one.
+    List<Change> inverse =
+        reader.changes(done.draft()).stream()
+            .map(
+                one ->
+                    one.formerList()
+                        .map(list -> Change.ofList(list).replacing(one.after()))
+                        .orElseGet(one::inverse))
+            .toList();
+    permissions.checkChanges(inverse);
+    List<Key> conflicts =
+        inverse.stream()
+            .filter(one -> reader.conflicts(one) && reader.conflicts(one.inverse()))
+            .map(Change::key)
+            .toList();
+    LayerOrder.Revert revert =
+        new LayerOrder(reader, permissions, done.place())
+            .revert(done, inverse, steps.member().store());
+    List<String> objections = new ArrayList<>(revert.objections());
+    if (!conflicts.isEmpty()) {
+      objections.add(
+          0,
+          Texts.keys(conflicts) + " changed after the rollout; force the revert to overwrite that");
+    }
+    if (!force && !objections.isEmpty()) {
+      throw new StoreException(EtcdError.DRAFT_CONFLICT, String.join(". Also, ", objections));
+    }
+    Run.Options options =
+        restarts == RevertRestarts.ALWAYS || done.run().options().restart()
+            ? new Restarting(steps, reader).restartingAfter(done)
+            : Run.Options.NONE;
+    return new Drafts(steps, reader)
+        .create(
+            who,
+            new NewDraft(nameFor(done, permissions), done.target(), "Revert " + done.title(), true),
+            revert.changes(),
+            new Purpose(
+                done.is(Purpose.Kind.SHARED_LAYERS)
+                    ? Purpose.Kind.SHARED_LAYERS
+                    : Purpose.Kind.KEYS,
+                Link.to(done)),
+            restarts == RevertRestarts.NEVER ? options.with(Run.Exits.NONE) : options);
   }
 
-  /**
-   * Returns the fallback name for the draft that reverts a rollout, for when the usual {@code
-   * revert-NAME} is already in use or too long. It is the usual name, truncated if necessary,
-   * followed by a hash of it.
-   */
-  static String otherNameFor(Rollout done) {
-    String name = nameFor(done);
+  /** Returns revert-NAME, followed by a digest if that is too long or names another draft. */
+  private String nameFor(Rollout done, Permissions permissions) {
+    String name = "revert-" + done.title();
+    boolean taken =
+        new Drafts(steps, reader)
+            .namesake(permissions, Rollout.of(name, done.place(), done.draft()), true)
+            .map(other -> other.rollout().draft().purpose())
+            .filter(other -> !other.reverts() || !other.original().title().equals(done.title()))
+            .isPresent();
     String end = "-" + Texts.digest(name);
-    return name.substring(0, Math.min(name.length(), Drafts.NAME_CHARS_MAX - end.length())) + end;
+    return taken || name.length() > Drafts.NAME_CHARS_MAX
+        ? Ascii.truncate(name, Drafts.NAME_CHARS_MAX - end.length(), "") + end
+        : name;
   }
 
-  static String messageFor(Rollout done) {
-    return "Revert " + done.title();
-  }
-
-  /**
-   * Returns the revert that has undone a rollout. Returns empty if there is none, or if any key has
-   * the value from that rollout again.
-   */
-  static Optional<Rollout> inEffect(RecordIndex index, RolloutReader reader, Rollout done) {
+  /** Returns the name of the revert that has undone a rollout, unless a key has its value again. */
+  Optional<String> inEffect(Rollout done) {
     if (done.state() != Rollout.State.COMPLETED) {
       return Optional.empty();
     }
-    long published = reader.publicationOf(done.draft().id());
-    return Stream.of(nameFor(done), otherNameFor(done))
-        .flatMap(name -> index.named(reader, name).stream())
-        .filter(one -> one.scope().equals(done.scope()))
-        .filter(one -> reader.publicationOf(one.draftId()) > published)
-        .flatMap(one -> reader.find(one.name()).stream())
-        .map(Stored::rollout)
-        .filter(one -> one.draft().message().equals(messageFor(done)))
-        .findFirst()
-        .filter(any -> hasNoValueOf(reader, done));
+    return done.timeline()
+        .last(Event.Kind.REVERTED)
+        .map(one -> one.other().title())
+        .or(() -> withoutEvent(done))
+        .filter(
+            any ->
+                reader.changes(done.draft()).stream()
+                    .filter(change -> !change.before().equals(change.after()))
+                    .allMatch(change -> reader.conflicts(change.inverse())));
   }
 
-  /**
-   * Returns whether a repeated request to revert a rollout can keep the draft of the earlier
-   * request, and with it the draft's ID and approval. The draft must need approval, and do exactly
-   * what a new one would.
-   *
-   * @param approval the changes that a new draft would have, and the approval rules that cover them
-   * @param options the restart options that a new draft would have
-   */
-  static boolean canReuse(
-      RolloutReader reader, Rollout earlier, Approval approval, Run.Options options) {
-    return !approval.rules().isEmpty()
-        && earlier.state() == Rollout.State.DRAFT
-        && !earlier.draft().isRejected()
-        && !earlier.draft().deadline().exists()
-        && earlier.run().options().equals(options)
-        && reader.changes(earlier.draft()).equals(approval.changes())
-        && !approval.isOutdated(earlier);
-  }
-
-  /**
-   * Returns the warning that a new revert draft discards the rejection or approval of the earlier
-   * one. Returns empty if nobody has reviewed the earlier draft, or if it was published.
-   */
-  static Optional<String> noteOnReplacing(Rollout earlier) {
-    Draft draft = earlier.draft();
-    if (earlier.state() != Rollout.State.DRAFT) {
-      return Optional.empty();
-    }
-    if (draft.isRejected()) {
-      return Optional.of(
-          "this revert replaces the draft that "
-              + Texts.shortened(draft.rejection().user())
-              + " rejected: "
-              + Texts.shortened(draft.rejection().message()));
-    }
-    return Optional.of(draft.approver())
-        .filter(approver -> !approver.isEmpty())
-        .map(
-            approver ->
-                "this revert replaces the earlier draft, so the approval by "
-                    + Texts.shortened(approver)
-                    + " has ended");
-  }
-
-  private static boolean hasNoValueOf(RolloutReader reader, Rollout done) {
-    return reader.changes(done.draft()).stream()
-        .filter(change -> !change.before().equals(change.after()))
-        .allMatch(change -> reader.conflicts(change.inverse()));
+  /** Finds a revert of feature level 11 or lower, which has only the name of its original. */
+  private Optional<String> withoutEvent(Rollout done) {
+    Purpose undoing = new Purpose(Purpose.Kind.KEYS, new Link(done.title(), ""));
+    return steps
+        .index()
+        .of(reader, done.target())
+        .filter(one -> one.purpose().equals(undoing) && one.scope().equals(done.scope()))
+        .filter(
+            one -> reader.publicationOf(one.draftId()) > reader.publicationOf(done.draft().id()))
+        .flatMap(reader::rolloutOf)
+        .map(Rollout::title)
+        .findFirst();
   }
 }

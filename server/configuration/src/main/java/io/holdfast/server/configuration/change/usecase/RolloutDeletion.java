@@ -1,26 +1,25 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.driver.shared.internal.JsonText;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.LayerAlerts;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.ChangeSet;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.NewDraft;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
+import io.holdfast.server.configuration.extension.ApplicationDeletion.Stage;
+import io.holdfast.server.configuration.extension.ApplicationStep;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.ApplicationDeletion.Stage;
-import io.holdfast.server.member.usecase.ApplicationStep;
-import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.LayerAlerts;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.ChangeSet;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.NewDraft;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Status;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
@@ -63,7 +62,7 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
                       + ", with any changes that it has for other applications"));
     }
     deletion.run(Stage.ROLLOUTS, who -> deleteRollouts(who, application));
-    if (addRules(deletion, reader)) {
+    if (addRules(deletion)) {
       addValues(deletion, reader, own);
     }
     addAlerts(deletion, reader);
@@ -82,7 +81,7 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
         .filter(one -> application.target().startsWith(one.target()))
         .toList()
         .stream()
-        .flatMap(one -> reader.find(one.name()).stream())
+        .flatMap(reader::recordOf)
         .sorted(Comparator.comparingLong(RolloutReader.Stored::modRevision).reversed())
         .map(RolloutReader.Stored::rollout)
         .filter(
@@ -99,20 +98,18 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
    * Adds the deletion of the application's approval rules, and returns whether any rule protects
    * its values, be it that of an application that reads them as a shared layer.
    */
-  private boolean addRules(ApplicationDeletion deletion, RolloutReader reader) {
+  private boolean addRules(ApplicationDeletion deletion) {
+    ApprovalRules rules = steps.gate().rules();
     ApplicationKeys application = deletion.application();
     boolean protectsValues =
-        application.ownPrefixes().stream()
-            .map(KeyRange::prefix)
-            .anyMatch(steps.gate().rules()::reachOthers);
-    for (ApprovalRule rule : reader.rules()) {
-      protectsValues |=
-          new DraftService.Rule(rule.prefix(), rule.approverRole()).concerns(application);
+        application.ownPrefixes().stream().map(KeyRange::prefix).anyMatch(rules::reachOthers);
+    for (ApprovalRule rule : rules.all()) {
+      protectsValues |= rule.concerns(application);
       if (application.isOwn(rule.prefix())) {
         deletion.add(
             Stage.APPROVAL_RULES,
             "approval rule " + rule.prefix(),
-            who -> rollouts.changeRule(who.caller(), rule.prefix(), Optional.empty()));
+            who -> rollouts.removeRule(who.caller(), rule.prefix()));
       } else {
         deletion.keepRole(rule.approverRole());
       }
@@ -175,7 +172,7 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
   }
 
   private static Status requireApproval(Requester who, Status draft) {
-    if (draft.needsApproval() && !who.has(Exemption.EMERGENCY)) {
+    if (draft.review().needsApproval() && !who.has(Exemption.EMERGENCY)) {
       throw new StoreException(
           EtcdError.APPROVAL_REQUIRED,
           "nothing is deleted yet, because the draft needs approval: have another user run holdfast"
@@ -217,10 +214,8 @@ record RolloutDeletion(StepRunner steps, RolloutUseCases rollouts)
   private void addAlerts(ApplicationDeletion deletion, RolloutReader reader) {
     FiringAlerts alerts = new FiringAlerts(steps, reader);
     deletion.application().ownPrefixes().stream()
-        .flatMap(own -> reader.keys(KeyRange.prefix(LayerAlerts.PREFIX + own)).stream())
-        .map(pair -> Key.of(pair.key()))
-        .filter(
-            key -> WorkMeter.part(() -> alerts.find(key).flatMap(LayerAlerts::value).isPresent()))
+        .flatMap(own -> reader.names(KeyRange.prefix(LayerAlerts.PREFIX + own)))
+        .filter(key -> !alerts.hasExpired(key))
         .map(key -> LayerAlerts.layerOf(key.toString()))
         .distinct()
         .forEach(

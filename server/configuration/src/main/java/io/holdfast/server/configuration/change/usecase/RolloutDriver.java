@@ -1,29 +1,31 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import com.google.common.collect.Maps;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.rollout.RestartRequest;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.change.machine.Findings;
+import io.holdfast.server.configuration.change.machine.Progression;
+import io.holdfast.server.configuration.change.machine.Restarts;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.machine.Step;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.lease.Lessor;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.approval.ApprovalRules;
-import io.holdfast.server.rollout.machine.Progression;
-import io.holdfast.server.rollout.machine.Restarts;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.service.Response;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -463,16 +465,23 @@ final class RolloutDriver {
     return attempt(worker, stored, decision)
         .exceptionallyCompose(
             failure -> {
-              if (StepRunner.errorOf(failure).filter(FINAL_REFUSALS::contains).isEmpty()) {
+              if (StoreErrors.of(failure).filter(FINAL_REFUSALS::contains).isEmpty()) {
                 return CompletableFuture.failedStage(failure);
               }
               String reason = Causes.unwrap(failure).getMessage();
               Step giveUp =
                   stored.rollout().isActive()
-                      ? new Step.RollBack(reason)
+                      ? refused(reason, StoreErrors.of(failure).orElseThrow())
                       : new Step.EndRestarts(reason);
               return attempt(workers.leader, stored, reader -> attemptOf(reader, stored, giveUp));
             });
+  }
+
+  private static Step refused(String reason, EtcdError error) {
+    return new Step.RollBack(reason)
+        .quoting(
+            error == EtcdError.SCHEMA_VIOLATION ? Findings.Quote.VALUES : Findings.Quote.MESSAGE,
+            error.text());
   }
 
   /**
@@ -500,6 +509,14 @@ final class RolloutDriver {
               .assign(next, proceed.assigned())
               .store(next, stored.modRevision()),
           next);
+    } else if (step instanceof Step.CountErrors count) {
+      Rollout next = rollout.at(count.run(), steps.nowMillis());
+      return steps.write(
+          steps.starter(rollout, "Advance"),
+          new Transaction(reader)
+              .requestErrors(next, count.asked())
+              .store(next, stored.modRevision()),
+          next);
     } else if (step instanceof Step.Restart restart) {
       String call =
           restart.written().stream().anyMatch(RestartRequest::isExit) ? "Restart" : "Advance";
@@ -513,7 +530,7 @@ final class RolloutDriver {
           .end(steps.starter(rollout, "Advance"), stored, end.failure());
     } else if (step instanceof Step.RollBack back) {
       return logged(
-          steps.rollBack(reader, steps.starter(rollout, "RollBack"), stored, back),
+          steps.rollBack(reader, stored, back),
           System.Logger.Level.WARNING,
           // The reason is not logged: it quotes instance reports, which can quote values.
           "rollout "

@@ -1,14 +1,15 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.Name;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.Name;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -56,7 +57,7 @@ record RolloutFinder(RecordIndex index, RolloutReader reader, Permissions permis
                         || Draft.ownId(qualifier).equals(one.draftId())
                         || qualifier.startsWith(ApplicationKeys.of(one.target()).application()))
             .filter(permissions::mayKnow)
-            .flatMap(one -> reader.find(one.name()).stream())
+            .flatMap(reader::recordOf)
             .filter(one -> isQualifiedBy(one.rollout(), qualifier) && visible.test(one.rollout()))
             .toList();
     return preferring(found, one -> one.environment().equals(qualifier));
@@ -100,7 +101,7 @@ record RolloutFinder(RecordIndex index, RolloutReader reader, Permissions permis
 
   private static StoreException ambiguous(List<Rollout> some) {
     boolean distinct = some.stream().map(Rollout::environment).distinct().count() == some.size();
-    return StepRunner.invalid(
+    return Change.invalid(
         "several applications or environments use this name; specify one, such as "
             + some.stream()
                 .map(

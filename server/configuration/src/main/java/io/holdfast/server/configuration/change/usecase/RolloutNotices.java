@@ -1,66 +1,47 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Link;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutJson;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Timeline;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.extension.Notice;
+import io.holdfast.server.configuration.model.ListHistory;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.input.Webhook;
 import io.holdfast.server.member.replica.PinnedView;
-import io.holdfast.server.member.usecase.ListHistory;
-import io.holdfast.server.member.usecase.NamedLayers;
-import io.holdfast.server.member.usecase.Notice;
-import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Deadline;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutJson;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Value;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/**
- * Creates webhook notifications by comparing successive revisions of each rollout record. It
- * reports drafts that wait for approval, get it or skip it, rollouts that end, and restarts and
- * deadline restores that fail.
- */
+/** Creates a webhook notification for the events of drafts and rollouts that need attention. */
 record RolloutNotices(StepRunner steps) implements Notice.Source {
-  /**
-   * Matches the start of a rollback's reason that is safe to send to a webhook. It ends where the
-   * reason quotes an instance or a schema, because that text can contain a value.
-   */
-  private static final Pattern OWN_WORDS =
-      Pattern.compile("(?s)aborted.*|(?:stage \\d+ \\(.*?\\): |holdfast: )?.*?(?=: |; | \\(|$)");
+  static final String SEE_CONSOLE = "; the console has the details";
 
-  /**
-   * The event that a temporary change was made permanent without the approval that this needs. The
-   * name is only used internally: webhooks receive it as {@link Webhook#APPROVAL_SKIPPED}.
-   */
-  private static final String MADE_PERMANENT = "made-permanent";
-
-  /**
-   * The events that can occur in the same revision as another event of the same rollout. For
-   * example, one write can skip the approval and complete the rollout. The event's name is added to
-   * {@code Notice.Candidate.subject}, so that the two get separate notifications.
-   */
-  private static final Set<String> FURTHER_EVENTS =
-      Set.of(
-          Webhook.APPROVED,
-          Webhook.APPROVAL_SKIPPED,
-          MADE_PERMANENT,
-          Webhook.RESTART_FAILED,
-          Webhook.RESTORE_FAILED);
+  /** A revision has at most one of these for a rollout, so they need no subject of their own. */
+  private static final Set<String> OF_STATE =
+      Set.of(Webhook.APPROVAL, Webhook.COMPLETED, Webhook.ROLLED_BACK);
 
   @Override
   public void scan(
@@ -70,97 +51,85 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
       Consumer<Notice.Candidate> found) {
     Optional<ListHistory> lists =
         audience.map(one -> new NamedLayers(view).historyOf(one, fromRevision));
-    view.forEach(
-        KeyRange.prefix(RolloutKeys.RECORDS),
-        false,
-        latest -> {
-          Key key = Key.of(latest.key());
-          Optional<KeyValue> version =
-              latest.modRevision() < fromRevision
-                  ? Optional.empty()
-                  : new RolloutReader(view).pair(key);
-          while (version.isPresent() && version.get().modRevision() >= fromRevision) {
-            long revision = version.get().modRevision();
-            Optional<KeyValue> earlier = view.versionAt(key, revision - 1);
-            Optional<Rollout> rollout = RolloutJson.rollout(version.get(), 0);
-            if (rollout.isPresent()) {
-              for (String event : eventsOf(view, version.get(), rollout.get(), earlier)) {
-                offer(event, rollout.get(), revision, lists.map(all -> all.at(revision)), found);
-              }
-            }
-            version = earlier;
-          }
-        });
+    forEachEvent(
+        view,
+        fromRevision,
+        (name, event, rollout, revision) ->
+            offer(name, event, rollout, revision, lists.map(all -> all.at(revision)), found));
   }
 
-  /** Returns the events between two versions of a record. */
-  private static List<String> eventsOf(
-      PinnedView view, KeyValue version, Rollout rollout, Optional<KeyValue> earlier) {
-    List<String> events = new ArrayList<>();
-    Optional<String> failure = AutomaticRestarts.failureOf(rollout);
-    if (failure.isPresent()
-        && !failure.equals(
-            earlier
-                .flatMap(pair -> RolloutJson.rollout(pair, 0))
-                .flatMap(AutomaticRestarts::failureOf))) {
-      events.add(Webhook.RESTART_FAILED);
-    }
-    if (rollout.isRestartOnly()) {
-      return events;
-    }
-    if (!rollout.isActive() && isNew(rollout, earlier)) {
-      events.add(
-          switch (rollout.state()) {
-            case COMPLETED -> Webhook.COMPLETED;
-            case ROLLED_BACK -> Webhook.ROLLED_BACK;
-            default -> Webhook.APPROVAL;
-          });
-    }
-    // Detect an approval by the write of its approvedEffect key, because a second approval by the
-    // same user leaves the approver unchanged.
-    if (rollout.canStart()
-        && !rollout.draft().approver().isEmpty()
-        && earlier.filter(pair -> Arrays.equals(pair.value(), version.value())).isEmpty()
-        && view.versionAt(RolloutKeys.approvedEffect(rollout.draft().id()), version.modRevision())
-            .filter(effect -> effect.modRevision() == version.modRevision())
-            .isPresent()) {
-      events.add(Webhook.APPROVED);
-    }
-    if (rollout.skippedApproval().isPresent()
-        && earlier
-            .flatMap(pair -> RolloutJson.rollout(pair, 0))
-            .filter(one -> one.skippedApproval().isPresent())
-            .filter(one -> one.run().id().equals(rollout.run().id()))
-            .isEmpty()) {
-      events.add(Webhook.APPROVAL_SKIPPED);
-    }
-    if (skipOfDeadline(rollout).isPresent()
-        && earlier
-            .flatMap(pair -> RolloutJson.rollout(pair, 0))
-            .flatMap(RolloutNotices::skipOfDeadline)
-            .isEmpty()) {
-      events.add(MADE_PERMANENT);
-    }
-    if (isOverdue(rollout)
-        && earlier
-            .flatMap(pair -> RolloutJson.rollout(pair, 0))
-            .filter(RolloutNotices::isOverdue)
-            .isEmpty()) {
-      events.add(Webhook.RESTORE_FAILED);
-    }
-    return events;
+  @Override
+  public Set<ApplicationKeys> ownersSince(PinnedView view, long fromRevision) {
+    Set<ApplicationKeys> owners = new HashSet<>();
+    forEachEvent(
+        view,
+        fromRevision,
+        (name, event, rollout, revision) -> owners.addAll(rollout.reach().owners()));
+    return owners;
   }
 
-  private static boolean isOverdue(Rollout rollout) {
-    return rollout.draft().deadline().state() == Deadline.State.FAILING;
+  private interface EventVisitor {
+    void visit(String name, Event event, Rollout rollout, long revision);
   }
 
-  /** Returns who has cancelled the rollout's deadline without the approval that this needs. */
-  private static Optional<SkippedApproval> skipOfDeadline(Rollout rollout) {
-    Deadline deadline = rollout.draft().deadline();
-    return deadline.state() == Deadline.State.CANCELLED
-        ? SkippedApproval.parse(deadline.detail())
-        : Optional.empty();
+  private static void forEachEvent(PinnedView view, long fromRevision, EventVisitor visitor) {
+    List<Key> changed = new ArrayList<>();
+    view.forEachChanged(
+        KeyRange.prefix(RolloutKeys.RECORDS), fromRevision - 1, key -> changed.add(Key.of(key)));
+    for (Key key : changed) {
+      Optional<KeyValue> version = new RolloutReader(view).pair(key);
+      while (version.isPresent() && version.get().modRevision() >= fromRevision) {
+        long revision = version.get().modRevision();
+        Optional<KeyValue> earlier = view.versionAt(key, revision - 1);
+        RolloutJson.rollout(version.get(), 0)
+            .ifPresent(
+                rollout ->
+                    eventsOf(rollout, earlier)
+                        .forEach((name, event) -> visitor.visit(name, event, rollout, revision)));
+        version = earlier;
+      }
+    }
+  }
+
+  /**
+   * Returns the events that a version of a record has added, by their names in webhooks. If the
+   * earlier version was compacted, all are new, so only those that still hold are returned.
+   */
+  private static Map<String, Event> eventsOf(Rollout rollout, Optional<KeyValue> earlier) {
+    Timeline timeline = rollout.timeline();
+    Timeline known =
+        earlier
+            .flatMap(pair -> RolloutJson.rollout(pair, 0))
+            .filter(one -> one.draft().id().equals(rollout.draft().id()))
+            .map(Rollout::timeline)
+            .orElse(new Timeline(List.of()));
+    Map<String, Event> named = new LinkedHashMap<>();
+    for (Event event : timeline.since(known)) {
+      if (timeline.run().events().contains(event)) {
+        namesOf(event, rollout).stream()
+            .filter(name -> !rollout.isRestartOnly() || name.equals(Webhook.RESTART_FAILED))
+            .forEach(name -> named.put(name, event));
+      }
+    }
+    return named;
+  }
+
+  private static List<String> namesOf(Event event, Rollout rollout) {
+    return switch (event.kind()) {
+      case CREATED ->
+          rollout.state() == Rollout.State.DRAFT ? List.of(Webhook.APPROVAL) : List.of();
+      case APPROVED -> List.of(Webhook.APPROVED);
+      case APPROVAL_SKIPPED -> List.of(Webhook.APPROVAL_SKIPPED);
+      // A list is not in the undo log, from which the other changes are reported.
+      case COMPLETED ->
+          rollout.is(Purpose.Kind.SHARED_LAYERS)
+              ? List.of(Webhook.COMPLETED, Webhook.CHANGED)
+              : List.of(Webhook.COMPLETED);
+      case ABORTED, ROLLED_BACK -> List.of(Webhook.ROLLED_BACK);
+      case RESTARTS_STOPPED, RESTARTS_FAILED -> List.of(Webhook.RESTART_FAILED);
+      case RESTORE_FAILED -> List.of(Webhook.RESTORE_FAILED);
+      default -> List.of();
+    };
   }
 
   /**
@@ -170,7 +139,8 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
    * @param audience the application to notify; if empty, the rollout's own application
    */
   private void offer(
-      String event,
+      String name,
+      Event event,
       Rollout rollout,
       long revision,
       Optional<ApplicationKeys> audience,
@@ -181,22 +151,15 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
       String subject =
           RolloutKeys.record(rollout.name())
               + (told.equals(rollout.place()) ? "" : " " + told.target())
-              + (FURTHER_EVENTS.contains(event) ? " " + event : "");
+              + (OF_STATE.contains(name) ? "" : " " + name);
       found.accept(
-          new Notice.Candidate(revision, subject, () -> describe(event, rollout, revision, told)));
+          new Notice.Candidate(
+              revision, subject, () -> describe(name, event, rollout, revision, told)));
     }
   }
 
-  private static boolean isNew(Rollout rollout, Optional<KeyValue> earlier) {
-    return earlier
-        .flatMap(pair -> RolloutJson.rollout(pair, 0))
-        .filter(
-            one -> one.state() == rollout.state() && one.draft().id().equals(rollout.draft().id()))
-        .isEmpty();
-  }
-
   private Optional<Notice> describe(
-      String event, Rollout rollout, long revision, ApplicationKeys told) {
+      String name, Event event, Rollout rollout, long revision, ApplicationKeys told) {
     MvccStore store = steps.member().store();
     RolloutReader reader =
         new RolloutReader(
@@ -204,7 +167,7 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
     boolean isTarget = told.equals(rollout.place());
     List<String> layers =
         isTarget
-            ? (rollout.isWide() ? rollout.draft().reached() : rollout.draft().layers())
+            ? rollout.changedLayers()
             : steps.directory(reader, Caller.CLUSTER).layersReaching(told, rollout.reach());
     if (layers.isEmpty()) {
       return Optional.empty();
@@ -212,8 +175,8 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
     boolean whole =
         reader.count(RolloutKeys.parts(rollout.draft().id())) == rollout.draft().parts();
     List<Change> changes = whole ? reader.changes(rollout.draft()) : List.of();
-    if (event.equals(Webhook.APPROVAL)
-        && (rollout.draft().isRejected()
+    if (name.equals(Webhook.APPROVAL)
+        && (rollout.isRejected()
             || reader.modRevision(RolloutKeys.emergency(rollout.draft().id())) > 0
             || !steps
                 .approval(reader, changes)
@@ -221,44 +184,39 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
       return Optional.empty();
     }
     Set<String> names = new TreeSet<>();
-    for (Change change : changes) {
-      String key = change.key().toString();
-      String layer = rollout.layerOf(key);
-      if (isTarget || layers.contains(layer)) {
-        names.addAll(
-            Notice.propertiesOf(
-                key.substring(layer.length()),
-                change.before().map(Value::bytes),
-                change.after().map(Value::bytes)));
-      }
-    }
-    // The reason why a rollout ended can name the instances and keys of any affected application.
-    // So only the rollout's own application gets it in full. An application that merely uses the
-    // changed shared layer gets a separate text.
-    String detail =
-        isTarget ? detailOf(event, rollout) : detailForUser(event, reader, rollout, told);
-    boolean approved = event.equals(Webhook.APPROVED);
-    boolean permanent = event.equals(MADE_PERMANENT);
+    changes.stream()
+        .filter(change -> isTarget || layers.contains(rollout.layerOf(change.key().toString())))
+        .forEach(change -> names.addAll(propertiesOf(rollout, change)));
+    boolean approved = event.is(Event.Kind.APPROVED);
     return Optional.of(
         new Notice(
-            permanent ? Webhook.APPROVAL_SKIPPED : event,
+            name,
             told,
             layers,
             rollout.title(),
             rollout.draft().author(),
             names,
             rollout.draft().message(),
-            permanent ? "its deadline was cancelled" : detail,
-            // The time of the event. The rollout's record has none for an approval, a cancelled
-            // deadline or a failed undo. Pass 0 for those, so that the notification shows the time
-            // at which it is sent.
-            approved || permanent || Webhook.isFailedUndo(event) ? 0 : rollout.updatedMillis(),
-            "rollout/" + rollout.title() + "@" + rollout.draft().id(),
-            approved ? rollout.draft().approver() : "",
-            permanent
-                ? skipOfDeadline(rollout)
-                : rollout.skippedApproval().filter(any -> !approved),
-            event.equals(Webhook.COMPLETED) ? restartsOf(reader, rollout) : Notice.Restarts.NONE));
+            // A reason can name the instances and keys of any application that uses a shared layer.
+            isTarget ? detailOf(event, rollout, changes) : "",
+            event.millis(),
+            "rollout/" + Link.to(rollout).reference(),
+            approved ? event.user() : "",
+            rollout.timeline().skippedApproval().filter(any -> !approved),
+            name.equals(Webhook.COMPLETED) && rollout.draft().purpose().changesValues()
+                ? restartsOf(reader, rollout)
+                : Notice.Restarts.NONE));
+  }
+
+  /** Returns the names of the properties that a change sets or removes in its key. */
+  static Set<String> propertiesOf(Rollout rollout, Change change) {
+    String key = change.key().toString();
+    return rollout.is(Purpose.Kind.SHARED_LAYERS)
+        ? Set.of()
+        : Notice.propertiesOf(
+            key.substring(rollout.layerOf(key).length()),
+            change.before().map(Value::bytes),
+            change.after().map(Value::bytes));
   }
 
   private static Notice.Restarts restartsOf(RolloutReader reader, Rollout completed) {
@@ -273,35 +231,27 @@ record RolloutNotices(StepRunner steps) implements Notice.Source {
         : Notice.Restarts.NONE;
   }
 
-  private static String detailForUser(
-      String event, RolloutReader reader, Rollout rollout, ApplicationKeys user) {
-    return event.equals(Webhook.COMPLETED) && rollout.reach().users().contains(user)
-        ? reader.unreachedBy(rollout, List.of(user)).orElse("")
-        : "";
-  }
-
-  private static String detailOf(String event, Rollout rollout) {
-    if (event.equals(Webhook.RESTART_FAILED)) {
-      return rollout.draft().users().isEmpty()
-          ? ownWords(AutomaticRestarts.failureOf(rollout).orElseThrow())
-          : "";
-    }
-    if (event.equals(Webhook.RESTORE_FAILED)) {
-      return ownWords(rollout.draft().deadline().detail());
-    }
-    String reason =
-        FURTHER_EVENTS.contains(event) ? "" : ownWords(InstancesOfUsers.reasonOf(rollout));
-    return DeadlineSteps.markOf(rollout.draft())
-        .filter(any -> !event.equals(Webhook.ROLLED_BACK))
-        .map(mark -> reason.isEmpty() ? mark : reason + "; " + mark)
-        .orElse(reason);
-  }
-
-  private static String ownWords(String reason) {
-    Matcher own = OWN_WORDS.matcher(reason);
-    String start = own.lookingAt() ? own.group() : "";
-    return start.equals(reason)
-        ? reason
-        : start.replaceFirst("\\): instance \\S+$", "$0 failed") + "; the console has the details";
+  private static String detailOf(Event event, Rollout rollout, List<Change> changes) {
+    return switch (event.kind()) {
+      case RESTARTS_STOPPED -> rollout.reason();
+      case RESTARTS_FAILED -> rollout.draft().users().isEmpty() ? event.detail() : "";
+      case RESTORE_FAILED ->
+          (event.detail().isEmpty() ? "it is retried" : event.detail()) + SEE_CONSOLE;
+      case ABORTED, ROLLED_BACK -> InstancesOfUsers.reasonOf(rollout);
+      default ->
+          Stream.of(
+                  Stream.of(rollout.reason())
+                      .filter(reason -> event.is(Event.Kind.COMPLETED) && !reason.isEmpty()),
+                  DeadlineSteps.markOf(rollout.draft()).stream(),
+                  changes.stream().limit(1).flatMap(one -> one.describeList().stream()),
+                  Stream.of("it restarts the instances")
+                      .filter(
+                          any ->
+                              rollout.canStart()
+                                  && rollout.run().restartsAfterWrite()
+                                  && rollout.run().isAutomatic()))
+              .flatMap(Function.identity())
+              .collect(Collectors.joining("; "));
+    };
   }
 }

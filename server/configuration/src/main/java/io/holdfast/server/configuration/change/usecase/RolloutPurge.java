@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Reach;
@@ -6,27 +6,28 @@ import io.holdfast.formats.rollout.Assignment;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.ChangeCodec;
+import io.holdfast.server.configuration.change.LayerAlerts;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutJson;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.StartScope;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.approval.RecordedEffect;
+import io.holdfast.server.configuration.check.instance.Rejections;
+import io.holdfast.server.configuration.model.ApplicationRecords;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.ApplicationRecords;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.EarlierVersions;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.ChangeCodec;
-import io.holdfast.server.rollout.LayerAlerts;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutJson;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.StartScope;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.approval.RecordedEffect;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import java.util.ArrayList;
@@ -103,19 +104,16 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
         .toList();
   }
 
-  private static boolean contains(ApplicationKeys application, String prefix) {
-    return application.ownPrefixes().stream().anyMatch(prefix::startsWith);
-  }
-
   private static boolean isRecordOf(KeyValue record, ApplicationKeys application) {
     return RolloutJson.rollout(record, 0)
-        .map(rollout -> contains(application, rollout.target()))
+        .map(rollout -> application.isOwn(rollout.target()))
         .orElse(false);
   }
 
   /**
    * Whether a key under {@link RolloutKeys#DATA} holds data of the application: changes of a draft
-   * or an upload, the values of a last good start, or a copy that a mirroring tool has written.
+   * or an upload, the values of a last good start, its rejections, or a copy that a mirroring tool
+   * has written.
    */
   private static boolean belongsTo(KeyValue part, ApplicationKeys application) {
     String key = Key.of(part.key()).toString();
@@ -124,13 +122,16 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
     } else if (key.startsWith(StartScope.PREFIX)
         || key.startsWith(MirroredKeys.PREFIX + StartScope.PREFIX)) {
       return StartScope.concerns(key, application);
+    } else if (key.startsWith(Rejections.PREFIX)
+        || key.startsWith(MirroredKeys.PREFIX + Rejections.PREFIX)) {
+      return Rejections.parse(part.value()).concern(application);
     } else if (key.startsWith(MIRRORED_ALERTS)) {
-      return contains(application, key.substring(MIRRORED_ALERTS.length()));
+      return application.isOwn(key.substring(MIRRORED_ALERTS.length()));
     } else if (RolloutKeys.isEffect(key)) {
       // The digests of a draft's property changes are purged too, because a weak secret could be
       // guessed from its digest.
       return RecordedEffect.parse(part.value()).digests().stream()
-          .anyMatch(one -> contains(application, one.target()));
+          .anyMatch(one -> application.isOwn(one.target()));
     }
     List<KeyRange> layers = application.ownPrefixes().stream().map(KeyRange::prefix).toList();
     return ChangeCodec.changesIn(part.value()).stream()
@@ -174,9 +175,9 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
         WorkMeter.part(() -> find(one)).ifPresent(this::decide);
       }
       deletePartsWithoutRecord(all.stream().map(Summary::draftId).collect(Collectors.toSet()));
-      alertsOf(application).forEach(range -> reader.keys(range).forEach(this::decideAlerts));
+      alertsOf(application).stream().flatMap(reader::names).forEach(this::decideAlerts);
       for (String folder : readersOf(reader.view(), application)) {
-        reader.keys(KeyRange.prefix(RolloutKeys.INSTANCES + folder)).forEach(this::checkReport);
+        reader.names(KeyRange.prefix(RolloutKeys.INSTANCES + folder)).forEach(this::checkReport);
       }
       if (starts) {
         notes.add("deleted the last good starts; no instance can fall back until one has started");
@@ -199,7 +200,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
      */
     private Optional<Stored> find(Summary one) {
       boolean concerned =
-          contains(application, one.target())
+          application.isOwn(one.target())
               || (application.target().startsWith(one.target())
                   && reader.keys(RolloutKeys.parts(one.draftId())).stream()
                       .anyMatch(this::belongsToApplication));
@@ -235,7 +236,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
         return;
       }
       if (!rollout.hasEnded()) {
-        if (rollout.draft().isRejected()) {
+        if (rollout.isRejected()) {
           notes.add("deleted the draft " + name + ", which was rejected");
         } else if (WorkMeter.part(() -> isOutdated(rollout))) {
           notes.add(
@@ -259,7 +260,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
      */
     private boolean isOutdated(Rollout rollout) {
       return reader.count(RolloutKeys.parts(rollout.draft().id())) != rollout.draft().parts()
-          || !reader.conflicts(reader.changes(rollout.draft())).isEmpty();
+          || !new Publication(steps, reader).isPossible(rollout, reader.changes(rollout.draft()));
     }
 
     /**
@@ -288,10 +289,8 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
               });
     }
 
-    private void decideAlerts(KeyValue pair) {
-      Key key = Key.of(pair.key());
-      if (WorkMeter.part(
-          () -> new FiringAlerts(steps, reader).find(key).flatMap(LayerAlerts::value).isEmpty())) {
+    private void decideAlerts(Key key) {
+      if (new FiringAlerts(steps, reader).hasExpired(key)) {
         transaction.replace(key, Optional.empty());
       } else {
         remaining.add(
@@ -302,8 +301,7 @@ record RolloutPurge(StepRunner steps) implements ApplicationRecords {
       }
     }
 
-    private void checkReport(KeyValue pair) {
-      Key key = Key.of(pair.key());
+    private void checkReport(Key key) {
       if (WorkMeter.part(() -> reader.pair(key).filter(RolloutJson::mayQuoteValues).isPresent())) {
         remaining.add(
             "the report "

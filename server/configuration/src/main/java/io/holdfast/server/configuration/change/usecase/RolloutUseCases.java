@@ -1,63 +1,63 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
-import io.grpc.Status;
 import io.holdfast.api.holdfastpb.ChangeSet;
-import io.holdfast.formats.layers.ApplicationKeys;
+import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.rollout.Assignment;
+import io.holdfast.formats.text.Octets;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Deadline;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Joining;
+import io.holdfast.server.configuration.change.Purpose;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.machine.Run;
+import io.holdfast.server.configuration.change.machine.Stage;
+import io.holdfast.server.configuration.check.EffectModel;
+import io.holdfast.server.configuration.check.PendingRestores;
+import io.holdfast.server.configuration.check.PlanService;
+import io.holdfast.server.configuration.check.instance.OutdatedInstances;
+import io.holdfast.server.configuration.extension.ApplicationDeletion;
+import io.holdfast.server.configuration.extension.Notice;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.ApplicationRecords;
+import io.holdfast.server.configuration.model.Plan;
 import io.holdfast.server.member.FeatureContext;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.Replica;
 import io.holdfast.server.member.replica.WriteCheck;
-import io.holdfast.server.member.usecase.ApplicationDeletion;
-import io.holdfast.server.member.usecase.ApplicationRecords;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.EffectModel;
-import io.holdfast.server.member.usecase.LayerRecord;
-import io.holdfast.server.member.usecase.Notice;
 import io.holdfast.server.member.usecase.OtherMembers;
-import io.holdfast.server.member.usecase.OutdatedInstances;
-import io.holdfast.server.member.usecase.PendingRestores;
-import io.holdfast.server.member.usecase.RolloutActivity;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Deadline;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Joining;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.Names;
-import io.holdfast.server.rollout.machine.Run;
-import io.holdfast.server.rollout.machine.Stage;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.Extensions;
-import io.holdfast.server.service.Plan;
-import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
 import io.holdfast.server.service.SecretService;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The entry point for requests about drafts, rollouts and approval rules. It passes each to the
  * class that handles it.
  */
 public final class RolloutUseCases {
+  private static final int PREFIXES_MAX = 200;
+
   /**
    * The changes of a request: those sent earlier in the first {@code uploadedParts} requests of an
    * upload, followed by {@code changes}.
@@ -95,74 +95,6 @@ public final class RolloutUseCases {
   }
 
   /**
-   * A rollout with its current status.
-   *
-   * @param draftId the draft's ID or, for a possible approver, the ID to approve it with; see
-   *     {@link ApprovedEffects#reviewId}
-   * @param chosen the IDs of the selected instances
-   * @param waitingFor what the rollout waits for; empty unless it is in progress or still restarts
-   *     instances
-   * @param stillRunning the instances that wait for a restart. After a rollback, those that started
-   *     with the changes
-   * @param unconfirmed how many instances have not yet confirmed that they run with the completed
-   *     rollout's values
-   * @param revertedBy the name of the revert that has undone it, or an empty text
-   */
-  public record Status(
-      Rollout rollout,
-      String draftId,
-      boolean needsApproval,
-      boolean mayApprove,
-      List<Instance> instances,
-      Set<String> chosen,
-      List<Key> conflicts,
-      String waitingFor,
-      Names stillRunning,
-      Names restartCandidates,
-      int unconfirmed,
-      String revertedBy) {
-    Status(Rollout rollout, boolean needsApproval, boolean mayApprove) {
-      this(rollout, rollout.draft().id(), needsApproval, mayApprove);
-    }
-
-    Status(Rollout rollout, String draftId, boolean needsApproval, boolean mayApprove) {
-      this(
-          rollout,
-          draftId,
-          needsApproval,
-          mayApprove,
-          List.of(),
-          Set.of(),
-          List.of(),
-          "",
-          Names.NONE,
-          Names.NONE,
-          0,
-          "");
-    }
-
-    Status withOutdated(Names outdated, int notReported) {
-      return new Status(
-          rollout,
-          draftId,
-          needsApproval,
-          mayApprove,
-          instances,
-          chosen,
-          conflicts,
-          waitingFor,
-          outdated,
-          restartCandidates,
-          notReported,
-          revertedBy);
-    }
-
-    public static Status of(Rollout rollout) {
-      return new Status(rollout, false, false);
-    }
-  }
-
-  /**
    * Whether reverting a rollout also restarts the application's instances, so that they load the
    * restored values.
    */
@@ -178,7 +110,7 @@ public final class RolloutUseCases {
      */
     public static RevertRestarts of(boolean restart, boolean noRestart) {
       if (restart && noRestart) {
-        throw StepRunner.invalid("specify either restart or noRestart");
+        throw Change.invalid("specify either restart or noRestart");
       }
       if (restart) {
         return ALWAYS;
@@ -206,57 +138,52 @@ public final class RolloutUseCases {
    */
   public record Overlay(int parts, List<Change> changes, long completedRevision) {}
 
-  private final MemberContext member;
+  /** What drafts and rollouts ask about the applications that they change. */
+  public record Checks(
+      ApplicationDirectory.Source directories,
+      EffectModel effects,
+      PlanService plans,
+      SecretService secrets,
+      OutdatedInstances outdated) {}
+
   private final StepRunner steps;
-  private final ApprovalCheck gate;
   private final EffectGuard guard;
   private final Uploads uploads;
-  private final Drafts drafts;
-  private final Controls controls;
-  private final Controls urgent;
   private final ControlWorkers workers;
   private final Joins joins;
   private final RolloutDriver driver;
   private final WaitingDrafts waiting;
+  private final RejectionRecorder rejections;
   private final DeadlineTimer deadlines;
   private final OtherMembers others;
-  private final Extensions extensions;
+  private final EarlierRequests earlier;
 
   /** Reads whether the store has any rollouts, and tracks their changes from now on. */
-  public RolloutUseCases(FeatureContext context, ApprovalCheck gate) {
+  public RolloutUseCases(FeatureContext context, ApprovalCheck gate, Checks checks) {
     Replica replica = context.replica();
     Set<Exemption> large = Set.of(Exemption.LARGE);
-    this.member = replica.context();
+    MemberContext member = replica.context();
     RecordIndex index = gate.records();
     replica.heap().include(index::heapBytes);
     member.applier().addListener(index);
-    this.extensions = context.useCases().extensions();
     this.steps =
         new StepRunner(
-            member,
-            replica.clientWork(),
-            replica.commands(),
-            large,
-            index,
-            gate,
-            () -> extensions.get(EffectModel.class),
-            context::directory);
+            member, replica.clientWork(), replica.commands(), large, index, gate, checks);
     this.guard = new EffectGuard(steps, replica.lessor());
     this.workers =
         new ControlWorkers(
             replica.reads(), replica.heap().budget(), name -> context.thread("-rollout-" + name));
-    this.gate = gate;
     this.uploads = new Uploads(steps);
-    this.drafts = new Drafts(steps.withReserve());
-    this.controls = new Controls(steps);
-    this.urgent = new Controls(steps.urgent());
     this.joins = new Joins(steps, workers.overlays, replica.lessor());
     this.others = context.useCases().others();
     ChangeNotifier signals = new ChangeNotifier();
     member.applier().addListener(signals);
     this.driver = new RolloutDriver(steps.urgent(), workers, signals, replica.lessor());
     this.deadlines = new DeadlineTimer(steps.urgent().withReserve(), workers.largeDrafts);
+    this.rejections = new RejectionRecorder(steps, workers.largeDrafts);
+    member.applier().addListener(rejections);
     this.waiting = new WaitingDrafts(steps, workers.largeDrafts);
+    this.earlier = new EarlierRequests(steps.withReserve(), workers.largeDrafts);
   }
 
   /**
@@ -265,9 +192,11 @@ public final class RolloutUseCases {
    */
   public void tick(long nowNanos) {
     driver.tick(nowNanos);
+    rejections.tick(nowNanos);
     waiting.tick(nowNanos);
     deadlines.tick(nowNanos);
-    guard.tick(nowNanos);
+    earlier.tick(nowNanos);
+    guard.tick();
   }
 
   /** Returns the check that rolls back an approved rollout before a write alters its effect. */
@@ -301,19 +230,19 @@ public final class RolloutUseCases {
   }
 
   public Previews previews() {
-    return new Previews(steps, extensions);
+    return new Previews(steps);
   }
 
   public Notice.Source notices() {
     return new RolloutNotices(steps);
   }
 
-  public RolloutActivity activity() {
-    return new RolloutEntries(steps, () -> extensions.get(OutdatedInstances.class));
+  public RolloutActivity.Source activity() {
+    return (store, caller) -> new RolloutActivity(steps, store, caller);
   }
 
   public DraftService shared() {
-    return new SharedDrafts(steps, this);
+    return new DraftService(steps, this);
   }
 
   public ApplicationDeletion.Part deletion() {
@@ -325,7 +254,7 @@ public final class RolloutUseCases {
   }
 
   public RolloutMetrics metrics() {
-    return driver.metrics(gate.emergenciesTotal());
+    return driver.metrics(steps.gate().emergenciesTotal());
   }
 
   /**
@@ -353,29 +282,58 @@ public final class RolloutUseCases {
         set,
         steps.take(
             steps.workerOf(who, set.changes()),
-            reader -> drafts.create(reader, who, draft, uploads.changes(reader, user, set))));
+            reader -> drafts(reader).create(who, draft, uploads.changes(reader, user, set))));
   }
 
+  /** Approves a draft. A request to keep a temporary change then takes effect at once. */
   public CompletionStage<Response<Status>> approve(Requester who, Name name) {
-    return steps.take(who, reader -> drafts.approve(reader, who, name));
+    return steps
+        .<Status>take(
+            who,
+            reader ->
+                new Reviews(steps.withReserve(), reader, steps.permissions(who.caller()))
+                    .approve(name))
+        .thenCompose(
+            approved ->
+                approved.body().rollout().is(Purpose.Kind.KEEP)
+                    ? startIfAllowed(who, approved)
+                    : CompletableFuture.completedStage(approved));
+  }
+
+  /** Starts a draft that was just created or approved, unless it has to wait for an approval. */
+  CompletionStage<Response<Status>> startIfAllowed(Requester who, Response<Status> draft) {
+    return draft.body().review().needsApproval() && !who.has(Exemption.EMERGENCY)
+        ? CompletableFuture.completedStage(draft)
+        : start(who, draft.body().name(), List.of(), 0);
   }
 
   public CompletionStage<Response<Status>> reject(Requester who, Name name, String message) {
-    return steps.take(who, reader -> drafts.reject(reader, who, name, message));
+    return steps.take(
+        who,
+        reader ->
+            new Reviews(steps.withReserve(), reader, steps.permissions(who.caller()))
+                .reject(name, message));
   }
 
   public CompletionStage<Response<Status>> delete(Requester who, Name name) {
-    return steps.take(who, reader -> drafts.delete(reader, who, name, false));
+    return steps.take(who, reader -> drafts(reader).delete(who, name, false));
   }
 
   CompletionStage<Response<Status>> deleteWithApplication(Requester who, Name name) {
-    return steps.take(who, reader -> drafts.delete(reader, who, name, true));
+    return steps.take(who, reader -> drafts(reader).delete(who, name, true));
   }
 
   /** Makes a temporary change permanent, or asks for the approval of that. */
   public CompletionStage<Response<Status>> cancelDeadline(Requester who, Name name) {
-    return steps.take(
-        who, reader -> new DeadlineSteps(steps.withReserve(), reader).cancel(who, name));
+    return steps
+        .<Status>take(who, reader -> new DeadlineSteps(steps.withReserve(), reader).keep(who, name))
+        .thenCompose(request -> startIfAllowed(who, request))
+        .thenCompose(
+            request ->
+                get(
+                    who,
+                    new Name(
+                        request.body().rollout().draft().purpose().original().reference(), "")));
   }
 
   public CompletionStage<Response<Status>> start(
@@ -390,7 +348,12 @@ public final class RolloutUseCases {
             who,
             steps.workerOf(who),
             reader ->
-                controls.start(reader, who, name, stages, reportTimeoutMillis, options, priority))
+                new Controls(steps, reader)
+                    .start(
+                        who,
+                        name,
+                        new Controls.Wanted(stages, reportTimeoutMillis, options),
+                        priority))
         .whenComplete((started, failure) -> priority.release());
   }
 
@@ -403,19 +366,29 @@ public final class RolloutUseCases {
   }
 
   public CompletionStage<Response<Status>> setPaused(Requester who, Name name, boolean paused) {
-    return control(who, workers.calls, reader -> urgent.setPaused(reader, who, name, paused));
+    return control(who, workers.calls, reader -> urgent(reader).setPaused(who, name, paused));
   }
 
   public CompletionStage<Response<Status>> promote(Requester who, Name name) {
-    return control(who, steps.workerOf(who), reader -> controls.promote(reader, who, name));
+    return control(
+        who, steps.workerOf(who), reader -> new Controls(steps, reader).promote(who, name));
   }
 
   private CompletionStage<Response<Status>> control(
       Requester who, Worker worker, Function<RolloutReader, StepRunner.Attempt<Rollout>> decision) {
-    return steps
-        .take(worker, decision)
-        .thenApply(
-            done -> done.map(rollout -> Status.of(steps.permissions(who.caller()).shown(rollout))));
+    return steps.take(worker, decision).thenApply(done -> done.map(one -> shown(who, one)));
+  }
+
+  private Drafts drafts(RolloutReader reader) {
+    return new Drafts(steps.withReserve(), reader);
+  }
+
+  private Controls urgent(RolloutReader reader) {
+    return new Controls(steps.urgent(), reader);
+  }
+
+  private Status shown(Requester who, Rollout rollout) {
+    return Status.of(steps.permissions(who.caller()).shown(rollout));
   }
 
   /**
@@ -425,7 +398,7 @@ public final class RolloutUseCases {
   public CompletionStage<Response<Optional<Status>>> abort(
       Requester who, String name, String target, String reason) {
     if (name.isEmpty() == target.isEmpty()) {
-      return CompletableFuture.failedStage(StepRunner.invalid("specify either a name or a target"));
+      return CompletableFuture.failedStage(Change.invalid("specify either a name or a target"));
     }
     AtomicBoolean more = new AtomicBoolean();
     return steps
@@ -434,7 +407,7 @@ public final class RolloutUseCases {
             reader -> {
               List<Stored> found =
                   name.isEmpty()
-                      ? urgent.abortable(reader, who, RolloutKeys.parseTarget(target))
+                      ? urgent(reader).abortable(who, RolloutKeys.parseTarget(target))
                       : List.of(
                           steps
                               .lookup(reader, steps.permissions(who.caller()))
@@ -442,7 +415,7 @@ public final class RolloutUseCases {
               more.set(found.size() > 1);
               return found.isEmpty()
                   ? steps.nothing(reader, null)
-                  : urgent.abort(reader, who, found.get(0), reason);
+                  : urgent(reader).abort(who, found.get(0), reason);
             })
         .thenCompose(
             first ->
@@ -450,12 +423,7 @@ public final class RolloutUseCases {
                     ? abort(who, name, target, reason).thenApply(rest -> first)
                     : CompletableFuture.completedStage(first))
         .thenApply(
-            done ->
-                new Response<>(
-                    done.header(),
-                    Optional.ofNullable(done.body())
-                        .map(steps.permissions(who.caller())::withoutOthers)
-                        .map(Status::of)));
+            done -> done.map(aborted -> Optional.ofNullable(aborted).map(one -> shown(who, one))));
   }
 
   /**
@@ -465,25 +433,18 @@ public final class RolloutUseCases {
   public CompletionStage<Response<Optional<Status>>> restart(
       Requester who, String layer, long startTimeoutMillis, boolean allowDowntime) {
     Run.Options options = Controls.restartOptions(startTimeoutMillis, allowDowntime);
-    OutdatedInstances states = extensions.get(OutdatedInstances.class);
     return steps
-        .take(who, reader -> new Restarting(steps, reader).request(who, layer, options, states))
-        .thenApply(
-            done ->
-                done.map(one -> one.map(steps.permissions(who.caller())::shown).map(Status::of)));
+        .take(who, reader -> new Restarting(steps, reader).request(who, layer, options))
+        .thenApply(done -> done.map(begun -> begun.map(one -> shown(who, one))));
   }
 
   public CompletionStage<Response<Status>> revert(
       Requester who, String name, boolean force, RevertRestarts restart) {
     return steps
-        .take(who, reader -> drafts.createInverse(reader, who, name, force, restart))
-        .thenCompose(
-            created -> {
-              Rollout undo = created.body().rollout();
-              return created.body().needsApproval() && !who.has(Exemption.EMERGENCY)
-                  ? CompletableFuture.completedStage(created)
-                  : start(who, new Name(undo.name(), undo.draft().id()), List.of(), 0);
-            });
+        .<Status>take(
+            who,
+            reader -> new Reverts(steps.withReserve(), reader).create(who, name, force, restart))
+        .thenCompose(created -> startIfAllowed(who, created));
   }
 
   private <T> CompletionStage<Response<T>> query(Requester who, Function<Queries, T> query) {
@@ -493,32 +454,7 @@ public final class RolloutUseCases {
   }
 
   public CompletionStage<Response<Status>> get(Requester who, Name name) {
-    return query(who, queries -> awaited(queries).addTo(queries.get(name), queries.permissions()));
-  }
-
-  private AwaitedRestarts awaited(Queries queries) {
-    return new AwaitedRestarts(steps, queries.reader(), extensions.get(OutdatedInstances.class));
-  }
-
-  private CompletionStage<Response<List<Status>>> list(
-      Requester who, Function<Queries, List<Status>> query) {
-    return query(
-        who, queries -> awaited(queries).addTo(query.apply(queries), queries.permissions()));
-  }
-
-  /**
-   * A proposed change to which shared layers an application uses, and whether the caller may
-   * approve it.
-   */
-  public record ListRequest(
-      ApplicationKeys application, LayerRecord.Proposal proposal, boolean mayApprove) {}
-
-  /**
-   * Returns the proposals to change which shared layers an application uses that still wait for
-   * approval. Only applications that the caller may read are included.
-   */
-  public CompletionStage<Response<List<ListRequest>>> listRequests(Requester who) {
-    return query(who, Queries::listRequests);
+    return query(who, queries -> queries.get(name));
   }
 
   /**
@@ -527,7 +463,7 @@ public final class RolloutUseCases {
    */
   public CompletionStage<Response<List<Status>>> listReaching(
       Requester who, String target, boolean review) {
-    return list(who, queries -> queries.listReaching(RolloutKeys.parseTarget(target), review));
+    return query(who, queries -> queries.listReaching(RolloutKeys.parseTarget(target), review));
   }
 
   /**
@@ -536,7 +472,7 @@ public final class RolloutUseCases {
    */
   public CompletionStage<Response<List<Status>>> list(
       Requester who, String target, boolean review) {
-    return list(who, queries -> queries.list(target, review));
+    return query(who, queries -> queries.list(target, review));
   }
 
   public CompletionStage<Response<Plan>> plan(
@@ -544,13 +480,34 @@ public final class RolloutUseCases {
     return query(
         who,
         queries ->
-            queries
-                .plan(name, queries.find(name), extensions.get(PlanService.class), options)
+            new DraftPlans(steps, queries.reader(), queries.permissions())
+                .forReview(name, queries.find(name), options)
                 .plan());
   }
 
   public CompletionStage<Response<Diff>> diff(Requester who, Name name, int part) {
-    return query(who, queries -> queries.diff(name, part, extensions.get(SecretService.class)));
+    return query(who, queries -> queries.diff(name, part));
+  }
+
+  /** See {@link PendingRestores#lastingValues}. */
+  public CompletionStage<Response<Map<Octets, Optional<StoredValue>>>> lastingValues(
+      Requester who, List<String> prefixes) {
+    if (prefixes.size() > PREFIXES_MAX) {
+      throw Change.invalid("expected up to " + PREFIXES_MAX + " prefixes");
+    }
+    return query(
+        who,
+        queries -> {
+          AuthState auth = queries.permissions().auth();
+          Caller planner = auth.asPlanner(who.caller());
+          Map<Octets, Optional<StoredValue>> all =
+              new TemporaryChanges(steps, queries.reader())
+                  .lastingValues(prefixes, new Permissions(auth, planner));
+          return planner.equals(who.caller())
+              ? all
+              : new PlannerMasks(auth, who.caller(), steps.secrets(), queries.reader())
+                  .withoutSecrets(all);
+        });
   }
 
   public CompletionStage<Response<Overlay>> overlay(Caller caller, String draftId, int part) {
@@ -559,37 +516,54 @@ public final class RolloutUseCases {
         reader -> new Queries(steps, reader, steps.permissions(caller)).overlay(draftId, part));
   }
 
-  /**
-   * Sets the approval rule of a prefix, or deletes it if {@code approverRole} is absent. An empty
-   * role name requires no particular role.
-   */
-  public CompletionStage<Response<List<ApprovalRule>>> changeRule(
-      Caller caller, String prefix, Optional<String> approverRole) {
+  /** Adds or replaces the approval rule of a prefix. */
+  public CompletionStage<Response<List<ApprovalRule>>> setRule(Caller caller, ApprovalRule rule) {
+    return storeRule(caller, rule).thenCompose(stored -> rules(caller));
+  }
+
+  /** Like {@link #setRule}, without listing the rules afterwards. */
+  CompletionStage<?> storeRule(Caller caller, ApprovalRule rule) {
+    return changeRules(
+        caller,
+        reader -> {
+          RolloutKeys.parseTarget(rule.prefix());
+          AuthState auth = steps.member().applier().auth();
+          if (!auth.isEnabled()) {
+            throw Change.invalid("an approval needs two named users; enable authentication first");
+          }
+          Optional.of(rule.approverRole()).filter(name -> !name.isEmpty()).ifPresent(auth::role);
+          return rule.writes();
+        });
+  }
+
+  public CompletionStage<Response<List<ApprovalRule>>> deleteRule(Caller caller, String prefix) {
+    return removeRule(caller, prefix).thenCompose(removed -> rules(caller));
+  }
+
+  /** Like {@link #deleteRule}, without listing the rules afterwards. */
+  CompletionStage<?> removeRule(Caller caller, String prefix) {
+    return changeRules(
+        caller,
+        reader -> {
+          Key key = RolloutKeys.approval(RolloutKeys.parseTarget(prefix).target());
+          if (reader.pair(key).isEmpty()) {
+            throw Change.invalid("there is no approval rule for " + Texts.shortened(prefix));
+          }
+          return Stream.of(key, RolloutKeys.approval(prefix + ApprovalRule.Policy.SUFFIX))
+              .<Operation>map(one -> new Command.DeleteRange(KeyRange.single(one), false))
+              .toList();
+        });
+  }
+
+  private CompletionStage<?> changeRules(
+      Caller caller, Function<RolloutReader, List<Operation>> writes) {
     return steps
-        .read(workers.calls, reader -> ruleChange(reader, prefix, approverRole))
+        .read(workers.calls, writes)
         .thenCompose(
             change ->
                 steps.approved(
-                    Requester.of(caller),
-                    new Command.Txn(List.of(), List.of(change.body()), List.of())))
-        .thenCompose(written -> others.awaitCurrent())
-        .thenCompose(current -> rules(caller));
-  }
-
-  private Operation ruleChange(RolloutReader reader, String prefix, Optional<String> role) {
-    Key key = RolloutKeys.approval(RolloutKeys.parseTarget(prefix).target());
-    if (role.isEmpty()) {
-      if (reader.pair(key).isEmpty()) {
-        throw StepRunner.invalid("there is no approval rule for " + Texts.shortened(prefix));
-      }
-      return new Command.DeleteRange(KeyRange.single(key), false);
-    }
-    AuthState auth = member.applier().auth();
-    if (!auth.isEnabled()) {
-      throw StepRunner.invalid("an approval needs two named users; enable authentication first");
-    }
-    role.filter(name -> !name.isEmpty()).ifPresent(auth::role);
-    return Command.Put.of(key, Key.of(role.get()).bytes());
+                    Requester.of(caller), new Command.Txn(List.of(), change.body(), List.of())))
+        .thenCompose(written -> others.awaitCurrent());
   }
 
   public CompletionStage<Response<List<ApprovalRule>>> rules(Caller caller) {

@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.saved.StartRecord;
 import io.holdfast.formats.saved.StartRecord.Decision;
@@ -7,14 +7,14 @@ import io.holdfast.formats.saved.StartValues;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.auth.AccessKind;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.StartScope;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.ops.MetricFamilies;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.StartScope;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
@@ -33,7 +33,7 @@ import java.util.function.Function;
  * cannot start can fall back to them (docs/adr/0079). An instance sends no values: it can only
  * confirm those that are stored now, or were when it began to start. Thread-safe.
  */
-public final class StartUseCases {
+public record StartUseCases(StepRunner steps) {
   /**
    * How often the transaction that records a start is tried. It fails only if another instance has
    * changed the record first.
@@ -51,12 +51,6 @@ public final class StartUseCases {
    */
   public record Advice(Verdict verdict, long round, StartValues values) {
     private static final Advice NONE = new Advice(Verdict.KNOWN_GOOD, 0, StartValues.NONE);
-  }
-
-  private final StepRunner steps;
-
-  StartUseCases(StepRunner steps) {
-    this.steps = steps;
   }
 
   /**
@@ -242,7 +236,7 @@ public final class StartUseCases {
             .mapToLong(pair -> (long) ENTRY_BYTES + pair.key().length + pair.value().length)
             .sum();
     if (bytes > Change.BYTES_MAX) {
-      throw StepRunner.invalid("the layers exceed 8 MiB, so their last good start cannot be kept");
+      throw Change.invalid("the layers exceed 8 MiB, so their last good start cannot be kept");
     }
     WorkMeter.hold(2 * bytes);
     return new StartValues(

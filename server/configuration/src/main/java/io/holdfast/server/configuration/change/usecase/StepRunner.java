@@ -1,15 +1,30 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Sets;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.CommandResult;
+import io.holdfast.server.apply.FeatureLevel;
 import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Origin;
 import io.holdfast.server.auth.Role;
-import io.holdfast.server.error.Causes;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Draft;
+import io.holdfast.server.configuration.change.Event;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.RolloutReader.Stored;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.machine.Findings;
+import io.holdfast.server.configuration.change.machine.Step;
+import io.holdfast.server.configuration.check.EffectModel;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.SkippedApproval;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.ClientWork;
@@ -17,22 +32,11 @@ import io.holdfast.server.member.replica.CommandPath;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteRequest;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
-import io.holdfast.server.member.usecase.EffectModel;
-import io.holdfast.server.member.usecase.SkippedApproval;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Draft;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.machine.Findings;
-import io.holdfast.server.rollout.machine.Step;
 import io.holdfast.server.service.Exemption;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.service.SecretService;
 import io.holdfast.server.undo.Annotation;
 import java.util.HexFormat;
 import java.util.List;
@@ -42,7 +46,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,10 +62,12 @@ record StepRunner(
     Set<Exemption> exemptions,
     RecordIndex index,
     ApprovalCheck gate,
-    Supplier<EffectModel> effects,
-    ApplicationDirectory.Source directories) {
+    RolloutUseCases.Checks checks) {
   private static final int ATTEMPTS_MAX = 10;
   private static final int CHANGE_BYTES = 64;
+  private static final int TITLE_CHARS_MAX = 80;
+  private static final int ID_CHARS = 12;
+  private static final int EVENTS_MAX = 100;
 
   /**
    * One try at writing a prepared transaction. An empty result means that the keys it was built
@@ -73,13 +78,45 @@ record StepRunner(
     CompletionStage<Optional<Response<T>>> run();
   }
 
+  /** The attempt of a request that has nothing to write. */
+  record Unchanged<T>(Response<T> response) implements Attempt<T> {
+    @Override
+    public CompletionStage<Optional<Response<T>>> run() {
+      return CompletableFuture.completedStage(Optional.of(response));
+    }
+  }
+
+  EffectModel effects() {
+    return checks.effects();
+  }
+
+  SecretService secrets() {
+    return checks.secrets();
+  }
+
+  /** Whether all members know the events of rollouts, and lists of shared layers as drafts. */
+  boolean isUpgraded() {
+    return member.applier().members().featureLevel().includes(FeatureLevel.EVENTS);
+  }
+
+  /** Returns a name such as revert-NAME. If that is taken, a part of the new ID is appended. */
+  String freeName(RolloutReader reader, String verb, Rollout original, String id) {
+    String name = verb + "-" + Ascii.truncate(original.title(), TITLE_CHARS_MAX, "");
+    return index.named(reader, name).isEmpty() ? name : name + "-" + id.substring(0, ID_CHARS);
+  }
+
   /**
    * Returns an attempt that first runs {@code changes} through the write checks as a dry run, as if
    * they were approved, and runs {@code step} only if they pass.
    */
-  <T> Attempt<T> ifValid(Requester who, Command.Txn changes, Attempt<T> step) {
+  <T> Attempt<T> ifValid(
+      Requester who, RolloutReader reader, List<Change> changes, Attempt<T> step) {
+    if (changes.isEmpty()) {
+      return step;
+    }
+    Command.Txn checked = new Transaction(reader).changeAll(changes).build();
     Requester approved = who.with(exemptions).with(Set.of(Exemption.APPROVED));
-    return () -> commands.chain().dryRun(approved, changes).thenCompose(valid -> step.run());
+    return () -> commands.chain().dryRun(approved, checked).thenCompose(valid -> step.run());
   }
 
   private CompletionStage<Response<CommandResult.Txn>> submit(
@@ -99,7 +136,7 @@ record StepRunner(
   }
 
   ApplicationDirectory directory(RolloutReader reader, Caller caller) {
-    return directories.open(reader.view(), caller);
+    return checks.directories().open(reader.view(), caller);
   }
 
   Permissions permissions(Caller caller) {
@@ -136,7 +173,7 @@ record StepRunner(
     return index
         .of(reader, target)
         .filter(Summary::isActive)
-        .flatMap(one -> reader.find(one.name()).stream())
+        .flatMap(reader::recordOf)
         .filter(one -> one.rollout().isActive() && one.rollout().target().equals(target));
   }
 
@@ -147,7 +184,7 @@ record StepRunner(
     return index
         .changing(reader, owner)
         .filter(Summary::isActive)
-        .flatMap(one -> reader.find(one.name()).stream())
+        .flatMap(reader::recordOf)
         .filter(one -> one.rollout().isActive());
   }
 
@@ -160,8 +197,7 @@ record StepRunner(
         Set.of(Exemption.LARGE, Exemption.URGENT),
         index,
         gate,
-        effects,
-        directories);
+        checks);
   }
 
   /**
@@ -170,7 +206,7 @@ record StepRunner(
    */
   StepRunner withReserve() {
     Set<Exemption> all = Set.copyOf(Sets.union(exemptions, Set.of(Exemption.RESERVE)));
-    return new StepRunner(member, clientWork, commands, all, index, gate, effects, directories);
+    return new StepRunner(member, clientWork, commands, all, index, gate, checks);
   }
 
   /**
@@ -246,15 +282,11 @@ record StepRunner(
                         ? Optional.of(new Response<>(done.header(), result))
                         : Optional.<Response<T>>empty())
             .exceptionallyCompose(
-                failure ->
-                    isOvertaken(failure)
-                        ? CompletableFuture.completedStage(Optional.empty())
-                        : CompletableFuture.failedStage(failure));
+                StoreErrors.replacing(EtcdError.PRECONDITION_FAILED, Optional.empty()));
   }
 
   <T> Attempt<T> nothing(RolloutReader reader, T result) {
-    Response<T> response = new Response<>(member.header(reader.revision()), result);
-    return () -> CompletableFuture.completedStage(Optional.of(response));
+    return new Unchanged<>(new Response<>(member.header(reader.revision()), result));
   }
 
   /**
@@ -270,16 +302,10 @@ record StepRunner(
       String why,
       Findings findings) {
     Rollout active = stored.rollout();
-    String reason =
-        reader
-            .unreachedBy(active)
-            .map(text -> why.isEmpty() ? text : why + "; " + text)
-            .orElse(why);
-    Rollout completed = active.ended(Rollout.State.COMPLETED, reason, nowMillis()).with(findings);
+    Rollout completed = active.completed(why, nowMillis()).with(findings);
     Transaction transaction =
         approval
-            .underRules(active, new Transaction(reader))
-            .changeAll(changes)
+            .underRules(active, new Publication(this, reader).writes(elevated, active, changes))
             .markCompleted(active.draft())
             .deactivate(active, another(reader, active))
             .store(completed, stored.modRevision());
@@ -296,14 +322,25 @@ record StepRunner(
    * request's own message, in that order.
    */
   static Requester publishing(Requester who, Rollout rollout) {
+    return publishing(who, rollout, DeadlineSteps.markOf(rollout.draft()));
+  }
+
+  static Requester publishing(Requester who, Rollout rollout, Optional<String> mark) {
     Draft draft = rollout.draft();
+    List<String> approvers = rollout.timeline().approversOfRun();
     String origin =
         "rollout "
             + rollout.title()
             + (draft.author().isEmpty() ? "" : ", written by " + draft.author())
-            + (draft.approver().isEmpty() ? "" : ", approved by " + draft.approver())
-            + DeadlineSteps.markOf(draft).map(mark -> ", " + mark).orElse("");
-    Optional<SkippedApproval> skipped = rollout.skippedApproval();
+            + (approvers.isEmpty() ? "" : ", approved by " + String.join(" and ", approvers))
+            + rollout
+                .timeline()
+                .run()
+                .last(Event.Kind.STAGES_SKIPPED)
+                .map(skip -> ", " + skip.headline())
+                .orElse("")
+            + mark.map(text -> ", " + text).orElse("");
+    Optional<SkippedApproval> skipped = rollout.timeline().skippedApproval();
     String message =
         Stream.of(
                 draft.message(),
@@ -329,11 +366,16 @@ record StepRunner(
    * Rolls a rollout back. If the store is too full to update the record, it still deselects the
    * instances, because deletes are always accepted, and then fails.
    */
+  Attempt<Rollout> rollBack(RolloutReader reader, Stored stored, Step.RollBack step) {
+    Event event = Event.of(Event.Kind.ROLLED_BACK, "", nowMillis(), step.summary());
+    return rollBack(reader, starter(stored.rollout(), "RollBack"), stored, step, event);
+  }
+
   Attempt<Rollout> rollBack(
-      RolloutReader reader, Requester elevated, Stored stored, Step.RollBack step) {
+      RolloutReader reader, Requester elevated, Stored stored, Step.RollBack step, Event event) {
     Rollout active = stored.rollout();
     Rollout ended =
-        active.ended(Rollout.State.ROLLED_BACK, step.reason(), nowMillis()).with(step.findings());
+        active.ended(Rollout.State.ROLLED_BACK, step.reason(), event).with(step.findings());
     Attempt<Rollout> whole =
         withReserve()
             .write(
@@ -348,7 +390,7 @@ record StepRunner(
             .run()
             .exceptionallyCompose(
                 failure ->
-                    errorOf(failure).equals(Optional.of(EtcdError.NO_SPACE))
+                    StoreErrors.is(failure, EtcdError.NO_SPACE)
                         ? approved(elevated, release)
                             .thenCompose(released -> CompletableFuture.failedStage(failure))
                         : CompletableFuture.failedStage(failure));
@@ -382,13 +424,7 @@ record StepRunner(
 
   /** Whether a write was refused because the state it was based on has changed. */
   static boolean isOvertaken(Throwable failure) {
-    return errorOf(failure).equals(Optional.of(EtcdError.PRECONDITION_FAILED));
-  }
-
-  static Optional<EtcdError> errorOf(Throwable failure) {
-    return Causes.unwrap(failure) instanceof StoreException refusal
-        ? Optional.of(refusal.error())
-        : Optional.empty();
+    return StoreErrors.is(failure, EtcdError.PRECONDITION_FAILED);
   }
 
   static StoreException wrongState(Rollout rollout, String remedy) {
@@ -397,7 +433,13 @@ record StepRunner(
         rollout.title() + " is " + rollout.describeState() + "; " + remedy);
   }
 
-  static StoreException invalid(String detail) {
-    return new StoreException(EtcdError.INVALID_ROLLOUT, detail);
+  /**
+   * Refuses what would add to the events of a rollout that has the maximum. An undo is never
+   * refused.
+   */
+  static void requireRoomForEvent(Rollout rollout) {
+    if (rollout.events().size() >= EVENTS_MAX) {
+      throw wrongState(rollout, "it has " + EVENTS_MAX + " events; let it end, or create it again");
+    }
   }
 }

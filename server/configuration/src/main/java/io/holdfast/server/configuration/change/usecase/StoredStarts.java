@@ -1,16 +1,16 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.saved.StartRecord;
 import io.holdfast.formats.saved.StartValues;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Command;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.StartScope;
+import io.holdfast.server.configuration.change.Transaction;
 import io.holdfast.server.logging.SparseLog;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.StartScope;
-import io.holdfast.server.rollout.Transaction;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -101,7 +101,7 @@ final class StoredStarts {
   }
 
   void storeGoodValues(StartValues values) {
-    Set<Key> unused = new LinkedHashSet<>(keys(parts(name)));
+    Set<Key> unused = new LinkedHashSet<>(reader.names(parts(name)).toList());
     byte[] all = bytes(values::write);
     for (int from = 0; from < all.length; from += PART_BYTES) {
       Key key = Key.of(StartScope.VALUES + name + "." + (FIRST_PART + from / PART_BYTES));
@@ -114,7 +114,7 @@ final class StoredStarts {
   }
 
   void deleteGoodValues() {
-    keys(parts(name)).forEach(transaction::deleteIfPresent);
+    reader.names(parts(name)).forEach(transaction::deleteIfPresent);
   }
 
   /**
@@ -143,12 +143,8 @@ final class StoredStarts {
             .toList();
     for (String other : evicted) {
       transaction.replace(recordKey(other), Optional.empty());
-      keys(parts(other)).forEach(transaction::deleteIfPresent);
+      reader.names(parts(other)).forEach(transaction::deleteIfPresent);
     }
-  }
-
-  private List<Key> keys(KeyRange range) {
-    return reader.keys(range).stream().map(pair -> Key.of(pair.key())).toList();
   }
 
   private static Key recordKey(String name) {

@@ -1,32 +1,40 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.text.Octets;
+import io.holdfast.server.apply.Operation;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Deadline;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.Value;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.change.approval.DeadlineEffect.Pending;
+import io.holdfast.server.configuration.change.approval.WrittenKeys;
+import io.holdfast.server.configuration.change.restore.KeyRestore;
+import io.holdfast.server.configuration.change.restore.Restore;
+import io.holdfast.server.configuration.check.EffectModel.State;
+import io.holdfast.server.configuration.check.PendingRestores;
+import io.holdfast.server.configuration.model.PendingRestore;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
-import io.holdfast.server.member.usecase.DraftService;
-import io.holdfast.server.member.usecase.EffectModel.State;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Deadline;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.RolloutReader.Stored;
-import io.holdfast.server.rollout.Summary;
-import io.holdfast.server.rollout.Value;
-import io.holdfast.server.rollout.approval.DeadlineEffect.Pending;
-import io.holdfast.server.rollout.restore.KeyRestore;
-import io.holdfast.server.rollout.restore.Restore;
+import io.holdfast.server.mvcc.KeyRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,8 +51,7 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   static Stream<Rollout> pending(RecordIndex index, RolloutReader reader, ApplicationKeys owner) {
     return index.withDeadline(reader).stream()
         .filter(one -> owner.target().startsWith(one.target()))
-        .flatMap(one -> reader.find(one.name()).stream())
-        .map(Stored::rollout)
+        .flatMap(reader::rolloutOf)
         .filter(one -> one.draft().deadline().isPending());
   }
 
@@ -85,7 +92,7 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
       return;
     }
     if (draft.isWide()) {
-      throw StepRunner.invalid(
+      throw Change.invalid(
           "a temporary change belongs to one application; create a draft for each");
     }
     Map<Key, Optional<Value>> proposed =
@@ -134,21 +141,6 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
   }
 
   /**
-   * Returns a note that tells reviewers that a draft is temporary and when it will be undone, or no
-   * note for a permanent draft. It is plain text that is shown with the draft's property changes,
-   * so that older clients, which know nothing of deadlines, show it too.
-   */
-  static List<String> notesOn(Rollout draft) {
-    Deadline own = draft.draft().deadline();
-    return own.exists()
-        ? List.of(
-            "this change is temporary: "
-                + own.describeDuration()
-                + " after its publication, the previous values are restored without another approval")
-        : List.of();
-  }
-
-  /**
    * Refuses a further temporary change if a profile under an approval rule already has the maximum.
    * The limit exists because each write to its layers is checked against every combination of them.
    */
@@ -167,21 +159,22 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
     }
   }
 
-  /**
-   * Returns the application that a draft's target prefix belongs to. For example, both {@code
-   * config/shop,prod/} and {@code config/shop/mail/} belong to {@code config/shop/}.
-   */
-  static ApplicationKeys ownerOf(String target) {
-    return Layer.of(target)
-        .map(Layer::owner)
-        .orElseGet(() -> ApplicationKeys.of(target).withoutProfile());
+  /** Whether a write touches keys that can influence the properties of a temporary change. */
+  static boolean isNear(Summary temporary, Operation write, ApprovalRules rules) {
+    // Both config/shop,prod/ and config/shop/mail/ belong to config/shop/.
+    String target = temporary.target();
+    ApplicationKeys owner =
+        Layer.of(target)
+            .map(Layer::owner)
+            .orElseGet(() -> ApplicationKeys.of(target).withoutProfile());
+    return WrittenKeys.overlap(
+        write, Lists.transform(ApprovedEffects.inputsOf(rules, owner), KeyRange::prefix));
   }
 
   /** Returns the temporary changes among these records that still have values to restore. */
   List<Pending> pendingAmong(List<Summary> records) {
     return records.stream()
-        .flatMap(one -> reader.find(one.name()).stream())
-        .map(Stored::rollout)
+        .flatMap(reader::rolloutOf)
         .filter(this::awaitsRestore)
         .map(this::pendingOf)
         .toList();
@@ -206,7 +199,7 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
     for (Change change : changes) {
       Optional<Value> value =
           Optional.ofNullable(state.keys().values().get(Octets.of(change.key().bytes())))
-              .map(one -> new Value(one.value(), Octets.utf8(one.contentType().orElse(""))));
+              .map(Value::of);
       assumed.put(change.key(), value);
     }
     return Restore.assuming(reader, steps.member().store(), done, assumed);
@@ -216,8 +209,8 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
    * Returns how each pending temporary change of an application will be undone, limited to the
    * rollouts and keys that the user may read.
    */
-  List<DraftService.PendingRestore> restoresOf(ApplicationKeys application, Permissions viewer) {
-    List<DraftService.PendingRestore> found = new ArrayList<>();
+  List<PendingRestore> restoresOf(ApplicationKeys application, Permissions viewer) {
+    List<PendingRestore> found = new ArrayList<>();
     for (Rollout one : reaching(application).filter(viewer::maySee).toList()) {
       Restore restore = restoreOf(one);
       Deadline deadline = one.draft().deadline();
@@ -232,7 +225,7 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
               .deadline();
       if (restore.isNeeded()) {
         found.add(
-            new DraftService.PendingRestore(
+            new PendingRestore(
                 one.title() + "@" + one.draft().id(),
                 one.draft().layers(),
                 shown.durationMillis(),
@@ -243,6 +236,39 @@ record TemporaryChanges(StepRunner steps, RolloutReader reader) {
       }
     }
     return found;
+  }
+
+  /** See {@link PendingRestores#lastingValues}. */
+  Map<Octets, Optional<StoredValue>> lastingValues(List<String> prefixes, Permissions viewer) {
+    List<KeyRange> ranges = prefixes.stream().map(KeyRange::prefix).toList();
+    Predicate<Key> wanted =
+        key -> ranges.stream().anyMatch(range -> range.contains(key)) && viewer.mayRead(key);
+    List<Rollout> near =
+        steps.index().withDeadline(reader).stream()
+            .sorted(Comparator.comparingLong(Summary::dueMillis))
+            .flatMap(reader::rolloutOf)
+            .filter(one -> one.draft().deadline().isPending())
+            .filter(
+                one ->
+                    one.draft().layers().stream()
+                        .map(KeyRange::prefix)
+                        .anyMatch(layer -> ranges.stream().anyMatch(layer::overlaps)))
+            .toList();
+    Map<Key, Optional<Value>> restored = new HashMap<>();
+    Map<Octets, Optional<StoredValue>> values = new TreeMap<>();
+    for (Rollout done : near) {
+      // Two temporary changes can have one document, so each restore starts from the earlier ones.
+      Restore restore = Restore.assuming(reader, steps.member().store(), done, restored);
+      Optional<String> obstacle =
+          new Restore(Maps.filterKeys(restore.keys(), wanted::test)).obstacle();
+      if (obstacle.isPresent()) {
+        throw new StoreException(
+            EtcdError.DRAFT_CONFLICT, "a temporary change cannot be left out: " + obstacle.get());
+      }
+      restore.changes().forEach(one -> restored.put(one.key(), one.after()));
+      values.putAll(writesOf(done, restore, wanted));
+    }
+    return values;
   }
 
   /**

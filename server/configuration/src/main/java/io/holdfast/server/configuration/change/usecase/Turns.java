@@ -1,4 +1,4 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import java.util.Map;
 import java.util.Optional;

@@ -1,15 +1,15 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.keys.ProfileNames;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.layers.Layer;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.machine.Findings;
-import io.holdfast.server.rollout.machine.Instance;
-import io.holdfast.server.rollout.machine.Names;
-import io.holdfast.server.rollout.machine.Progression;
-import io.holdfast.server.rollout.machine.Step;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.machine.Findings;
+import io.holdfast.server.configuration.change.machine.Instance;
+import io.holdfast.server.configuration.change.machine.Names;
+import io.holdfast.server.configuration.change.machine.Progression;
+import io.holdfast.server.configuration.change.machine.Step;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,13 +78,14 @@ final class UntriedProfiles {
       boolean runs = all.eligible().stream().anyMatch(one.getKey()::includes);
       if (runs || rollout.run().options().requireTried()) {
         return new Step.RollBack(
-            Progression.UNTRIED
-                + ": no selected instance reads "
-                + one.getValue().get(0)
-                + (runs
-                    ? "; end with a stage that has an instance of its profile, such as 100%"
-                    : "; start an instance of its profile, or omit --require-tried"),
-            promote.findings());
+                Progression.UNTRIED
+                    + ": no selected instance reads "
+                    + one.getValue().get(0)
+                    + (runs
+                        ? "; end with a stage that has an instance of its profile, such as 100%"
+                        : "; start an instance of its profile, or omit --require-tried"),
+                promote.findings())
+            .quoting(Findings.Quote.PROPERTIES, Progression.UNTRIED);
       }
       unread.addAll(one.getValue());
     }

@@ -1,26 +1,27 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.ChangeCodec;
+import io.holdfast.server.configuration.change.Identity;
+import io.holdfast.server.configuration.change.Present;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Texts;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.change.usecase.RolloutUseCases.ChangeSet;
+import io.holdfast.server.configuration.model.StoreErrors;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.member.config.MemberConfig;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.ChangeCodec;
-import io.holdfast.server.rollout.Identity;
-import io.holdfast.server.rollout.Present;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Texts;
-import io.holdfast.server.rollout.Transaction;
-import io.holdfast.server.rollout.usecase.RolloutUseCases.ChangeSet;
-import io.holdfast.server.service.Preview.Finding;
-import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Refusals;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.service.WriteFinding;
+import io.holdfast.server.service.WriteFinding.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,19 +57,19 @@ record Uploads(StepRunner steps) {
           Permissions permissions = steps.permissions(caller);
           String user = owner(caller);
           if (all.isEmpty() || part < 0 || part >= PARTS_PER_USER_MAX || (given == 0 && part > 0)) {
-            throw StepRunner.invalid("an upload has up to 100 parts with changes, numbered from 0");
+            throw Change.invalid("an upload has up to 100 parts with changes, numbered from 0");
           }
           Change.checkAll(all, Refusals.THROWN);
           for (Change change : all) {
             permissions.auth().checkKeys(caller, KeyRange.single(change.key()), AccessKind.WRITE);
           }
           if (given != 0 && !owns(reader, user, given)) {
-            throw StepRunner.invalid("the upload has expired; send all parts again");
+            throw Change.invalid("the upload has expired; send all parts again");
           }
           long id = given == 0 ? newId(permissions, all.get(0).key()) : given;
           String sameScope = RolloutKeys.uploadsOf(user) + Long.toHexString(id >>> Integer.SIZE);
           if (reader.count(KeyRange.prefix(sameScope)) >= PARTS_PER_USER_MAX) {
-            throw StepRunner.invalid(
+            throw Change.invalid(
                 "a user can have 100 uploaded parts in an environment or tenant;"
                     + " each expires in five minutes");
           }
@@ -138,7 +139,7 @@ record Uploads(StepRunner steps) {
    */
   List<Change> changes(RolloutReader reader, String user, ChangeSet set) {
     if (set.uploadedParts() < 0 || (set.uploadId() != 0) != (set.uploadedParts() > 0)) {
-      throw StepRunner.invalid("specify an upload together with the number of its parts");
+      throw Change.invalid("specify an upload together with the number of its parts");
     }
     List<Change> changes =
         new ArrayList<>(reader.upload(user, set.uploadId(), set.uploadedParts()));
@@ -157,7 +158,7 @@ record Uploads(StepRunner steps) {
                 + " bytes, and the member accepts "
                 + config.maxRequestBytes();
         refusals.add(
-            Finding.refusal(Kind.SIZE, change.key().toString(), cause),
+            WriteFinding.refusal(Kind.SIZE, change.key().toString(), cause),
             EtcdError.REQUEST_IS_TOO_LARGE.asException());
       }
     }
@@ -175,7 +176,7 @@ record Uploads(StepRunner steps) {
     String user = owner(caller);
     return request.whenComplete(
         (result, failure) -> {
-          if (failure == null || StepRunner.errorOf(failure).filter(Uploads::isFinal).isPresent()) {
+          if (failure == null || StoreErrors.of(failure).filter(Uploads::isFinal).isPresent()) {
             steps
                 .read(
                     steps.workerOf(Requester.of(caller)),

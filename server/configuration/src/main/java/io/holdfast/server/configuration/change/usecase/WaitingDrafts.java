@@ -1,31 +1,39 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
+import com.google.common.collect.Lists;
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.apply.Precondition;
 import io.holdfast.server.auth.AuthState;
-import io.holdfast.server.member.usecase.NamedLayers;
+import io.holdfast.server.configuration.change.ApprovalRule;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Summary;
+import io.holdfast.server.configuration.change.approval.ApprovalRules;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.ops.MetricFamilies;
-import io.holdfast.server.rollout.ApprovalRule;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Summary;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Counts, for each approval rule, the drafts and the proposed lists of shared layers that wait for
- * approval.
+ * Counts, for each approval rule, the drafts that wait for approval.
  *
  * <p>Counting reads each draft's changes, so it runs in the background. A draft is read again only
- * if the draft, a rule or a permission has changed, or a layer on which its approval depends.
+ * if the draft, a rule or a permission has changed, or a layer on which its approval depends. For
+ * an approved draft of a shared layer, that takes time in proportion to the layer's readers. A
+ * change of their layers is therefore noticed after a pause of the same proportion.
  */
 public final class WaitingDrafts {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long READER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * How many bytes of drafts one background run reads before it stops. The limit keeps it from
@@ -43,23 +51,47 @@ public final class WaitingDrafts {
    * Whether one draft waits for approval.
    *
    * @param rules the approval rules under which it waits; empty if it does not wait
-   * @param layers a condition that is true until one of the layers on which its approval depends
-   *     changes
+   * @param layers a condition that is true until one of the layers that it changes is written
+   * @param effect the layers on which its approved effect depends, if it has an approval
    */
-  private record Result(Inputs inputs, List<ApprovalRule> rules, Precondition layers) {}
+  private record Result(
+      Inputs inputs, List<ApprovalRule> rules, Precondition layers, Optional<Watched> effect) {}
+
+  /** Some layers that are compared with the store at most once in each pause. */
+  private final class Watched {
+    private final Precondition unchanged;
+    private final long pauseNanos;
+    private volatile long dueNanos;
+
+    Watched(List<String> prefixes, long revision, int readers) {
+      unchanged = Precondition.unchanged(Lists.transform(prefixes, KeyRange::prefix), revision);
+      pauseNanos = readers * READER_PAUSE_NANOS;
+      dueNanos = tickNanos + pauseNanos;
+    }
+
+    boolean haveChanged() {
+      long nowNanos = tickNanos;
+      if (nowNanos - dueNanos < 0) {
+        return false;
+      }
+      boolean changed = !unchanged.holdsIn(steps.member().store());
+      if (!changed) {
+        dueNanos = nowNanos + pauseNanos;
+      }
+      return changed;
+    }
+  }
 
   private final StepRunner steps;
   private final Worker worker;
 
-  /**
-   * The latest result for each draft, by its name, and for each proposed list of shared layers, by
-   * its key. The map is replaced as a whole.
-   */
+  /** The latest result for each draft, by its name. The map is replaced as a whole. */
   private volatile Map<String, Result> results = Map.of();
 
   private Inputs counted = new Inputs(0, 0, 0);
   private boolean counting;
   private long notBeforeNanos;
+  private volatile long tickNanos;
 
   WaitingDrafts(StepRunner steps, Worker worker) {
     this.steps = steps;
@@ -92,6 +124,7 @@ public final class WaitingDrafts {
   }
 
   synchronized void tick(long nowNanos) {
+    tickNanos = nowNanos;
     long changes = steps.index().changes();
     if (counting || nowNanos - notBeforeNanos < 0) {
       return;
@@ -113,7 +146,8 @@ public final class WaitingDrafts {
   }
 
   private boolean hasOtherLayers(Result result) {
-    return !result.layers().holdsIn(steps.member().store());
+    return !result.layers().holdsIn(steps.member().store())
+        || result.effect().filter(Watched::haveChanged).isPresent();
   }
 
   /**
@@ -153,11 +187,7 @@ public final class WaitingDrafts {
         next.put(draft.name(), result);
       }
     }
-    for (WaitingList list : WaitingList.all(steps, reader, any -> true)) {
-      next.put(
-          NamedLayers.keyOf(list.application()).toString(),
-          new Result(inputsAt(0), list.rules(), Precondition.NONE));
-    }
+
     results = next;
     return bytes < PASS_BYTES;
   }
@@ -171,17 +201,41 @@ public final class WaitingDrafts {
 
   private Result examine(RolloutReader reader, String name, Inputs inputs) {
     Rollout draft = reader.find(name).map(RolloutReader.Stored::rollout).orElse(null);
-    if (draft == null || draft.draft().isRejected()) {
-      return new Result(inputs, List.of(), Precondition.NONE);
+    if (draft == null || draft.isRejected()) {
+      return new Result(inputs, List.of(), Precondition.NONE, Optional.empty());
     }
     Approval approval = steps.approval(reader, reader.changes(draft.draft()));
-    List<String> layers =
-        draft.draft().approver().isEmpty()
-            ? List.of()
-            : ApprovedEffects.inputsOf(steps.gate().rules(), draft.place());
+    Publication publication = new Publication(steps, reader);
+    List<KeyRange> read =
+        new ArrayList<>(Lists.transform(draft.draft().layers(), KeyRange::prefix));
+    read.add(KeyRange.single(NamedLayers.listOf(draft.place())));
+    publication
+        .originalOf(draft)
+        .ifPresent(one -> read.add(KeyRange.single(RolloutKeys.record(one.rollout().name()))));
     return new Result(
         inputs,
-        approval.isMissing(auth(), draft) ? approval.rules() : List.of(),
-        Precondition.unchanged(layers.stream().map(KeyRange::prefix).toList(), reader.revision()));
+        approval.isMissing(auth(), draft) && publication.isPossible(draft, approval.changes())
+            ? approval.rules()
+            : List.of(),
+        Precondition.unchanged(read, reader.revision()),
+        draft.timeline().approvals().isEmpty()
+            ? Optional.empty()
+            : Optional.of(inputsOfEffect(reader, draft)));
+  }
+
+  private Watched inputsOfEffect(RolloutReader reader, Rollout draft) {
+    ApprovalRules rules = steps.gate().rules();
+    ApplicationKeys place = rules.resolve(draft.place());
+    if (!place.used() || draft.isWide()) {
+      int readers = place.isReadByOthers() ? rules.all().size() : 0;
+      return new Watched(ApprovedEffects.inputsOf(rules, place), reader.revision(), readers);
+    }
+    List<ApplicationKeys> users = new NamedLayers(reader.view()).users(place);
+    List<String> prefixes =
+        Stream.concat(Stream.of(place), users.stream().map(rules::resolve))
+            .flatMap(one -> one.prefixes().stream())
+            .distinct()
+            .toList();
+    return new Watched(prefixes, reader.revision(), users.size());
   }
 }

@@ -1,16 +1,16 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.schema.SchemaKey;
-import io.holdfast.server.member.usecase.InstanceReports;
-import io.holdfast.server.member.usecase.KeySearch;
+import io.holdfast.server.configuration.change.Change;
+import io.holdfast.server.configuration.change.Rollout;
+import io.holdfast.server.configuration.change.RolloutKeys;
+import io.holdfast.server.configuration.change.RolloutReader;
+import io.holdfast.server.configuration.change.Transaction;
+import io.holdfast.server.configuration.model.InstanceReports;
+import io.holdfast.server.configuration.model.KeySearch;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.rollout.Change;
-import io.holdfast.server.rollout.Rollout;
-import io.holdfast.server.rollout.RolloutKeys;
-import io.holdfast.server.rollout.RolloutReader;
-import io.holdfast.server.rollout.Transaction;
 import io.holdfast.server.service.Requester;
 import java.util.List;
 

@@ -1,9 +1,9 @@
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;
 
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.change.RolloutKeys;
 import io.holdfast.server.mvcc.Key;
-import io.holdfast.server.rollout.RolloutKeys;
 import io.holdfast.server.service.Requester;
 import java.util.List;
 import java.util.Optional;

@@ -4,4 +4,4 @@
  * written as one transaction. The thread that applies Raft entries notes which keys have changed,
  * and a timer thread checks which rollouts and deadlines need action.
  */
-package io.holdfast.server.rollout.usecase;
+package io.holdfast.server.configuration.change.usecase;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import com.google.common.collect.Sets;
 import io.holdfast.formats.keys.Dialect;
@@ -7,6 +7,7 @@ import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.SpecifiedNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredDocument;
+import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.ApplicationKeys;
@@ -14,14 +15,15 @@ import io.holdfast.formats.layers.Dependencies;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.application.PropertyProblems.Problem;
-import io.holdfast.server.schema.rule.Finding;
-import io.holdfast.server.schema.rule.Finding.Topic;
+import io.holdfast.server.configuration.check.application.PropertyProblems.Problem;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.check.rule.Finding.Topic;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,8 +45,17 @@ public record ApplicationRule(
    * @param value empty for a deletion
    * @param layers for each layer, the names that its values refer to and the keys that hold
    *     documents
+   * @param parsed supplies the schema; asked only if its {@code stems} may concern the key. If it
+   *     is empty, the result is false
    */
-  public boolean acceptsAlone(String key, Optional<StoredValue> value, List<Dependencies> layers) {
+  public static boolean acceptsAlone(
+      ApplicationKeys place,
+      String key,
+      Optional<StoredValue> value,
+      List<Dependencies> layers,
+      NameStems stems,
+      Supplier<Optional<Declarations>> parsed) {
+    WorkMeter.spend(layers.size());
     Optional<String> layer = place.layerOf(key);
     String path = layer.isEmpty() ? "" : key.substring(layer.get().length());
     String name = PropertyName.of(path).orElse("");
@@ -53,10 +64,7 @@ public record ApplicationRule(
         || ProfileNames.isMarked(name)
         || name.contains("[")
         || layers.stream().anyMatch(one -> one.isDocument(key))
-        || mayBeReferenced(name, layers)
-        || SpecifiedNames.of(path)
-            .filter(other -> !version.declarationsOf(other).isEmpty())
-            .isPresent()
+        || layers.stream().anyMatch(one -> one.mayBeReferenced(name, stems.dialect()))
         || StoredDocument.of(path, type).isPresent()) {
       return false;
     }
@@ -64,7 +72,16 @@ public record ApplicationRule(
     if (value.isPresent() && (text.isEmpty() || text.get().indexOf('$') >= 0)) {
       return false;
     }
-    return !version.isOverridden(name) && version.acceptsAlone(name, text);
+    return !stems.mayConcern(name)
+        || parsed.get().filter(version -> acceptsAlone(version, path, name, text)).isPresent();
+  }
+
+  static boolean acceptsAlone(
+      Declarations version, String path, String name, Optional<String> text) {
+    return !version.mayReferTo(name)
+        && SpecifiedNames.of(path).map(version::declarationsOf).orElse(List.of()).isEmpty()
+        && !version.isOverridden(name)
+        && version.acceptsAlone(name, text);
   }
 
   private Dialect dialect() {
@@ -195,6 +212,14 @@ public record ApplicationRule(
                   findings.add(Finding.violation(key.toString(), "", problem), origin);
                 }
               });
+      for (StoredKey document : now.documents()) {
+        if (before.isPresent() && hasNewValue(document.key())) {
+          document
+              .problemAsNew()
+              .map(problem -> Finding.violation(document.key().toString(), "", problem))
+              .ifPresent(finding -> findings.add(finding, origin));
+        }
+      }
       Set<Problem> problems = version.problems(now, complete, declared);
       Set<Problem> known =
           earlier

@@ -1,9 +1,10 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import com.google.common.collect.Lists;
 import io.holdfast.formats.flags.FlagChange;
 import io.holdfast.formats.flags.FlagComparison;
 import io.holdfast.formats.flags.FlagDocument;
+import io.holdfast.formats.importing.LocalProperties;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.JoinedLists;
 import io.holdfast.formats.keys.Secrets;
@@ -15,13 +16,13 @@ import io.holdfast.formats.layers.Layer;
 import io.holdfast.formats.parse.ProfileExpression;
 import io.holdfast.formats.parse.Section;
 import io.holdfast.formats.parse.TreeProperties;
-import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.text.Octets;
 import io.holdfast.formats.text.ShortList;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.rule.Finding;
-import io.holdfast.server.service.Plan;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.model.Plan;
+import io.holdfast.server.configuration.model.RunningProfiles;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,9 +50,7 @@ public final class Comparison {
   private static final int PROBLEMS_MAX = 100;
   private static final int NAME_CHARS_MAX = 200;
   private static final int NOTED_NAMES_MAX = 5;
-  private static final String PARTLY_LIVE =
-      " is only partly live: a running instance would use the old and the new value at once. "
-          + Evidence.RESTART_ROLLOUT;
+  private static final int LARGE_VALUE_CHARS = 16 << 10;
 
   /** The estimated memory per changed property, including its copies in gRPC and JSON form. */
   private static final long CHANGE_BYTES = 400;
@@ -65,7 +65,9 @@ public final class Comparison {
   private final Application after;
   private final Set<Octets> changed;
   private final Function<List<String>, List<Declarations>> schemas;
+  private final RunningProfiles running;
   private final Dialect dialect;
+  private final boolean planned;
 
   /**
    * The properties that are secret under any profiles, before or after. They are masked under all
@@ -82,11 +84,8 @@ public final class Comparison {
   /** The changed properties that are fixed at build time. */
   private final Set<String> fixed = new TreeSet<>();
 
-  /**
-   * The changed properties that some code in the application sees at once, and other code only
-   * after a restart.
-   */
-  private final Set<String> partlyLive = new TreeSet<>();
+  /** The changed properties that applications read before the store. */
+  private final Set<String> settings = new TreeSet<>();
 
   /**
    * The names of the properties in each changed key, both as written and in normalized spelling.
@@ -97,6 +96,7 @@ public final class Comparison {
   private final Set<String> keysWithSecrets = new HashSet<>();
 
   private final Map<List<String>, Optional<List<FlagChange>>> flagChanges = new HashMap<>();
+  private final Map<String, Boolean> secretForms = new HashMap<>();
   private final Set<String> affectedLayers = new LinkedHashSet<>();
 
   /**
@@ -104,12 +104,18 @@ public final class Comparison {
    *
    * @param changed the keys that differ between them
    * @param schemas returns the schemas to apply under a list of profiles, the newest first
+   * @param planned whether {@code before} is the present state. Only then do the schemas tell which
+   *     of the application's own values a new property replaces
    */
   public Comparison(
       Application before,
       Application after,
       Set<Octets> changed,
-      Function<List<String>, List<Declarations>> schemas) {
+      Function<List<String>, List<Declarations>> schemas,
+      RunningProfiles running,
+      boolean planned) {
+    this.running = running;
+    this.planned = planned;
     this.dialect = after.dialect();
     this.before = before;
     this.after = after;
@@ -172,16 +178,29 @@ public final class Comparison {
       found.put(profiles, changes);
     }
     note(fixed, Finding.FIXED_AT_BUILD_TIME, notes);
-    note(partlyLive, PARTLY_LIVE, notes);
+    note(settings, LocalProperties.READ_BEFORE_STORE, notes);
+
     List<Plan.Profile> profiles = new ArrayList<>();
     found.forEach(
         (active, changes) ->
             profiles.add(
                 new Plan.Profile(
                     List.copyOf(Lists.reverse(active)),
-                    changes.stream().map(change -> marked(change, reveal)).toList())));
+                    withReportedRestarts(changes, active)
+                        .map(change -> marked(change, reveal))
+                        .toList())));
     return new Plan.Application(
         place.root(), place.application(), Optional.empty(), profiles, problemTexts());
+  }
+
+  /** Marks the changes that need a restart according to the instances' reports. */
+  private Stream<Plan.Change> withReportedRestarts(
+      List<Plan.Change> changes, List<String> profiles) {
+    if (changes.isEmpty()) {
+      return Stream.empty();
+    }
+    Predicate<String> needsRestart = running.needsRestart(profiles, dialect);
+    return changes.stream().map(one -> needsRestart.test(one.name()) ? one.withRestart() : one);
   }
 
   /**
@@ -248,8 +267,8 @@ public final class Comparison {
               List<String> active = inEffect(profiles);
               List<Declarations> declared = schemas.apply(dialect.inEffect(profiles));
               return compare(
-                  new Side(new Resolution(from, active, declared)),
-                  new Side(new Resolution(to, active, declared)),
+                  new Side(new Resolution(from, active, declared, this::hasSecretForm)),
+                  new Side(new Resolution(to, active, declared, this::hasSecretForm)),
                   profiles);
             });
     changes.forEach(change -> WorkMeter.hold(heapBytes(change)));
@@ -276,13 +295,14 @@ public final class Comparison {
         if (next.resolution.has(name, Trait.BUILD_TIME) && to.isPresent()) {
           fixed.add(name);
         }
-        if (next.resolution.isPartlyLive(name)) {
-          partlyLive.add(name);
+        if (LocalProperties.isSetting(name) && to.isPresent()) {
+          settings.add(name);
         }
+
         changes.add(
             new Plan.Change(
                 name,
-                from,
+                from.or(() -> ownValue(next, name, to.orElseThrow())),
                 to,
                 false,
                 next.resolution.needsRestart(name),
@@ -308,6 +328,20 @@ public final class Comparison {
   }
 
   /**
+   * Returns the application's own value that a new property replaces. It is shown only to a caller
+   * who may read the application's layers for these profiles.
+   */
+  private Optional<Plan.Value> ownValue(Side side, String name, Plan.Value stored) {
+    boolean readable =
+        side.config.layers().stream()
+            .filter(after.place()::isOwn)
+            .noneMatch(after.context().unread());
+    return planned && readable && !name.equals(FlagDocument.PROPERTY)
+        ? side.resolution.ownValueReplacedBy(name, stored)
+        : Optional.empty();
+  }
+
+  /**
    * Compares feature flag definitions, with a cache: many profiles have the same definitions, and
    * parsing takes much more memory than the result.
    */
@@ -316,6 +350,13 @@ public final class Comparison {
     return flagChanges.computeIfAbsent(
         List.of(textOf(from), textOf(to)),
         texts -> WorkMeter.part(() -> FlagComparison.of(texts.get(0), texts.get(1))));
+  }
+
+  /** Searches a large value only once, however many profiles have it. */
+  private boolean hasSecretForm(String value) {
+    return value.length() < LARGE_VALUE_CHARS
+        ? SecretRule.hasSecretForm(value)
+        : secretForms.computeIfAbsent(value, SecretRule::hasSecretForm);
   }
 
   private static String textOf(Optional<Plan.Value> side) {

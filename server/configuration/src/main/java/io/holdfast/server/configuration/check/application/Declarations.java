@@ -1,7 +1,8 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import io.holdfast.formats.flags.FlagDocument;
 import io.holdfast.formats.flags.FlagProperties;
+import io.holdfast.formats.importing.LocalProperties;
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.StoredKey;
 import io.holdfast.formats.layers.Application;
@@ -14,8 +15,8 @@ import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.application.PropertyProblems.Problem;
-import io.holdfast.server.schema.rule.Finding;
+import io.holdfast.server.configuration.check.application.PropertyProblems.Problem;
+import io.holdfast.server.configuration.check.rule.Finding;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -143,6 +144,11 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
     return defaults.mayBeReferenced(name, schema.dialect());
   }
 
+  /** Returns the names that default values refer to; empty if they may refer to any. */
+  Optional<Set<String>> referencedByDefaults() {
+    return defaults.referenced();
+  }
+
   /**
    * Returns the property names, without list indexes, that the schema's default values refer to.
    * Returns empty if they cannot be determined.
@@ -201,23 +207,12 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
    */
   boolean needsRestart(String name) {
     return declarationsOf(name).stream().anyMatch(one -> one.is(Trait.RESTART_REQUIRED))
-        && !isOverridden(name);
+        && !isOverridden(name)
+        && !LocalProperties.isSetting(name);
   }
 
-  /**
-   * Whether some code in the application sees a change of this property at once, while other code
-   * needs a restart. Schema entries that come only from Spring's configuration metadata are
-   * ignored.
-   */
-  boolean isPartlyLive(String name) {
-    return declarationsOf(name).stream()
-                .filter(one -> !one.is(Trait.ADVISORY))
-                .map(one -> one.is(Trait.RESTART_REQUIRED))
-                .distinct()
-                .count()
-            > 1
-        && !isOverridden(name);
-  }
+  /** Whether a source with a lower priority than the store, such as a file, has a value. */
+  abstract boolean hasOwnValue(String name);
 
   /** Whether the application has the OpenFeature provider, which reads all flag properties. */
   public boolean hasFlagProvider() {
@@ -238,6 +233,12 @@ public abstract sealed class Declarations permits SmallRyeDeclarations, SpringDe
 
   /** Whether the name is under the prefix of one of the application's configuration classes. */
   abstract boolean isInMapping(String name);
+
+  /**
+   * Whether the name has the prefix of a framework or of Holdfast, such as {@code spring.}, and is
+   * not under one of the application's configuration classes.
+   */
+  abstract boolean isOfFramework(String name);
 
   abstract boolean isFixedAtBuildTime(String name);
 

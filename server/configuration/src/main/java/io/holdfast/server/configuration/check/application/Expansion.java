@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.layers.EffectiveConfig;
@@ -20,12 +20,12 @@ import java.util.regex.Pattern;
  * applications on Helidon or Payara, only the syntax that they share with SmallRye Config is
  * expanded.
  */
-final class Expansion {
+public final class Expansion {
   /** The result of expanding a value. */
-  sealed interface Result {}
+  public sealed interface Result {}
 
   /** A fully expanded value. {@code secret} is true if it contains the value of a secret. */
-  record Text(String value, boolean secret) implements Result {}
+  public record Text(String value, boolean secret) implements Result {}
 
   /**
    * The value contains a {@code ${random...}} reference, so its expansion is not fixed. This holds
@@ -109,7 +109,7 @@ final class Expansion {
    * they are. A change is then visible even in a value that also needs an environment variable. The
    * function returns {@link Text} or {@link Circular}.
    */
-  static Function<String, Result> partial(
+  public static Function<String, Result> partial(
       EffectiveConfig config, Optional<Declarations> declarations, Predicate<String> isSecret) {
     Declarations declared =
         declarations.orElse(config.dialect() == Dialect.SPRING ? UNDECLARED_SPRING : UNDECLARED);

@@ -1,6 +1,6 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
-import io.holdfast.server.schema.rule.Finding;
+import io.holdfast.server.configuration.check.rule.Finding;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
+import io.holdfast.api.internal.Spelling;
 import io.holdfast.formats.flags.FlagProperties;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  */
 public final class FlagValues {
   private static final Pattern NUMBER = Pattern.compile("-?\\d++(?:\\.\\d++)?(?:[eE][+-]?\\d++)?");
+  private static final Pattern QUOTED = Pattern.compile("^([\"'])(true|false)\\1$");
   private static final String EFFECT = "; code that reads it as one gets its default";
 
   private FlagValues() {}
@@ -29,10 +30,10 @@ public final class FlagValues {
       return Optional.empty();
     }
     String word = value.strip().toLowerCase(Locale.ROOT);
-    for (String meant : List.of("true", "false")) {
-      if (isMisspelling(word, meant)) {
-        return Optional.of(" is not a boolean" + EFFECT + ". Did you mean " + meant + "?");
-      }
+    Optional<String> meant =
+        Spelling.nearest(QUOTED.matcher(word).replaceFirst("$2"), List.of("true", "false"), 1);
+    if (meant.isPresent()) {
+      return Optional.of(" is not a boolean" + EFFECT + ". Did you mean " + meant.get() + "?");
     }
     String earlier = others.get().findFirst().orElse("").strip();
     if (FlagProperties.word(earlier).isPresent()) {
@@ -41,20 +42,5 @@ public final class FlagValues {
     return NUMBER.matcher(earlier).matches() && !NUMBER.matcher(word).matches()
         ? Optional.of(" is no longer a number" + EFFECT)
         : Optional.empty();
-  }
-
-  /**
-   * Whether {@code word} is {@code meant} in quotes, with its letters reordered, or with one letter
-   * wrong, added or missing.
-   */
-  private static boolean isMisspelling(String word, String meant) {
-    if (Math.abs(word.length() - meant.length()) > 1) {
-      return word.equals('"' + meant + '"') || word.equals("'" + meant + "'");
-    }
-    int longer = Math.max(word.length(), meant.length());
-    int same = Arrays.mismatch(word.toCharArray(), meant.toCharArray());
-    int rest = longer - same - 1;
-    return word.regionMatches(word.length() - rest, meant, meant.length() - rest, rest)
-        || Arrays.equals(word.chars().sorted().toArray(), meant.chars().sorted().toArray());
   }
 }

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;

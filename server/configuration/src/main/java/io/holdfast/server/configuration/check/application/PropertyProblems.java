@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.PropertyName;
@@ -8,7 +8,7 @@ import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.ValueRules;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.rule.Finding;
+import io.holdfast.server.configuration.check.rule.Finding;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -1,6 +1,8 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
+import io.holdfast.formats.importing.LocalProperties;
 import io.holdfast.formats.keys.Dialect;
+import io.holdfast.formats.keys.Literals;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.StoredClaim;
@@ -29,6 +31,7 @@ import java.util.function.Predicate;
  *
  * @param layers the prefixes, highest precedence first
  * @param versions the IDs of the schemas in effect
+ * @param rows sorted by name, with the unset settings of frameworks last
  * @param unchecked the checks that the newest schema for these profiles cannot make
  * @param dialect empty if it is not known, and SmallRye's rules were assumed
  */
@@ -47,9 +50,19 @@ public record PropertyTable(
 
   private static final long COPIES = 2;
 
-  /** A value that a key gives a property. */
+  /**
+   * A value that a key gives a property.
+   *
+   * @param literal whether applications leave the references and expressions in it unexpanded
+   */
   public record Source(
-      String key, String layer, long modRevision, boolean inDocument, String value, boolean tied) {}
+      String key,
+      String layer,
+      long modRevision,
+      boolean inDocument,
+      String value,
+      boolean tied,
+      boolean literal) {}
 
   /**
    * One property.
@@ -57,6 +70,8 @@ public record PropertyTable(
    * @param path the part of its key after the layer's prefix, such as {@code db/url}
    * @param hidden the values that {@code source} overrides, highest precedence first
    * @param unknown whether the application has schemas, and none of them declares this name
+   * @param unsetSetting whether it is a setting of a framework that no key sets, and that has no
+   *     problem
    */
   public record Row(
       String name,
@@ -67,7 +82,8 @@ public record PropertyTable(
       Optional<PropertySchema> declared,
       boolean unknown,
       Optional<String> suggestion,
-      Optional<String> problem) {}
+      Optional<String> problem,
+      boolean unsetSetting) {}
 
   /**
    * Builds the table.
@@ -130,7 +146,10 @@ public record PropertyTable(
       names.forEach(name -> WorkMeter.hold(ROW_BYTES + 2 * COPIES * name.length()));
       Set<String> secrets = resolution.secretsAmong(names);
       List<Row> rows =
-          names.stream().map(name -> row(name, secrets.contains(config.identity(name)))).toList();
+          names.stream()
+              .map(name -> row(name, secrets.contains(config.identity(name))))
+              .sorted(Comparator.comparing(Row::unsetSetting))
+              .toList();
       return new PropertyTable(
           config.layers(),
           config.layers().stream().filter(stored.context().unread()).toList(),
@@ -178,12 +197,19 @@ public record PropertyTable(
           row.source.map(
               one ->
                   new Source(
-                      one.key, one.layer, one.modRevision, one.inDocument, text.value(), one.tied)),
+                      one.key,
+                      one.layer,
+                      one.modRevision,
+                      one.inDocument,
+                      text.value(),
+                      one.tied,
+                      one.literal)),
           row.hidden,
           row.declared,
           row.unknown,
           row.suggestion,
-          row.problem);
+          row.problem,
+          row.unsetSetting);
     }
 
     private List<String> unchecked(List<Row> rows) {
@@ -205,7 +231,8 @@ public record PropertyTable(
       boolean unknown = rule.isPresent() && rule.get().isUnknown(name, dependencies.orElseThrow());
       Optional<PropertySchema> declared =
           resolution.declarationsOf(name).stream()
-              .min(Comparator.comparing(one -> !one.is(PropertySchema.Trait.RESTART_REQUIRED)));
+              .min(Comparator.comparing(one -> !one.is(PropertySchema.Trait.RESTART_REQUIRED)))
+              .map(one -> LocalProperties.isSetting(name) ? one.withoutRestart() : one);
       declared.ifPresent(one -> WorkMeter.hold(COPIES * one.toString().length()));
       return new Row(
           name,
@@ -216,7 +243,10 @@ public record PropertyTable(
           declared,
           unknown,
           unknown && suggestions++ < SUGGESTIONS_MAX ? rule.get().nearest(name) : Optional.empty(),
-          Optional.ofNullable(problems.get(name)));
+          Optional.ofNullable(problems.get(name)),
+          winner.isEmpty()
+              && problems.get(name) == null
+              && resolution.versions().stream().allMatch(one -> one.isOfFramework(name)));
     }
 
     private List<Source> hidden(String name, Optional<StoredClaim> winner) {
@@ -263,7 +293,8 @@ public record PropertyTable(
           claim.property().modRevision(),
           claim.rank().inDocument(),
           claim.property().text(),
-          tied);
+          tied,
+          claim.property().isLiteral() && Literals.isExpanded(claim.property().text()));
     }
   }
 }

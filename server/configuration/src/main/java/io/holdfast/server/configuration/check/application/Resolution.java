@@ -1,10 +1,12 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
+import io.holdfast.formats.importing.LocalProperties;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
+import io.holdfast.server.configuration.model.Plan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * An application's effective properties under one list of profiles, with their declarations,
@@ -29,6 +32,7 @@ final class Resolution {
 
   private final EffectiveConfig config;
   private final SecretRule secrets;
+  private final Predicate<String> hasSecretForm;
   private Map<String, List<StoredClaim>> claims;
 
   /**
@@ -38,7 +42,17 @@ final class Resolution {
    * @param declared the schemas to apply, the newest first
    */
   Resolution(Application stored, List<String> profiles, List<Declarations> declared) {
+    this(stored, profiles, declared, SecretRule::hasSecretForm);
+  }
+
+  /** Resolves the layers, with a cached form of {@link SecretRule#hasSecretForm}. */
+  Resolution(
+      Application stored,
+      List<String> profiles,
+      List<Declarations> declared,
+      Predicate<String> hasSecretForm) {
     this.profiles = profiles;
+    this.hasSecretForm = hasSecretForm;
     versions =
         declared.stream()
             .sorted(
@@ -122,7 +136,7 @@ final class Resolution {
             .anyMatch(
                 claim ->
                     secrets.isSecret(claim, this::valuesOf)
-                        || SecretRule.hasSecretForm(claim.property().value()));
+                        || hasSecretForm.test(claim.property().value()));
   }
 
   private List<String> valuesOf(String name) {
@@ -138,12 +152,37 @@ final class Resolution {
     return values;
   }
 
-  boolean needsRestart(String name) {
-    return versions.stream().anyMatch(version -> version.needsRestart(name));
+  /**
+   * Returns the value that the application has from its own files or code, if storing {@code next}
+   * would change it. Only the schemas that were published for these profiles know such values.
+   */
+  Optional<Plan.Value> ownValueReplacedBy(String name, Plan.Value next) {
+    return versions.stream()
+        .filter(one -> one.schema().profiles().equals(profiles) && !one.isOverridden(name))
+        .filter(any -> !LocalProperties.isSetting(name))
+        .flatMap(version -> ownValue(version, name).stream())
+        .filter(
+            own ->
+                own.value().isEmpty()
+                    || !(own.value().equals(next.value()) || own.value().equals(next.expanded())))
+        .findFirst();
   }
 
-  boolean isPartlyLive(String name) {
-    return versions.stream().anyMatch(version -> version.isPartlyLive(name));
+  private static Optional<Plan.Value> ownValue(Declarations version, String name) {
+    Optional<String> text =
+        version.declarationsOf(name).stream()
+            .flatMap(one -> one.defaultValue().stream())
+            .findFirst();
+    // The default that a list element is declared with is that of the whole list.
+    Optional<String> shown =
+        text.filter(value -> !name.endsWith("]") && !SecretRule.hasSecretForm(value));
+    return text.isPresent() || version.hasOwnValue(name)
+        ? Optional.of(new Plan.Value(shown, Optional.empty(), "", ""))
+        : Optional.empty();
+  }
+
+  boolean needsRestart(String name) {
+    return versions.stream().anyMatch(version -> version.needsRestart(name));
   }
 
   /** Whether any of the application's schemas declares a property with this trait. */

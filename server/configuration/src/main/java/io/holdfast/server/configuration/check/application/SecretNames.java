@@ -1,5 +1,6 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
+import io.holdfast.formats.schema.ApplicationSchema;
 import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
@@ -21,9 +22,18 @@ public final class SecretNames implements Predicate<String> {
   private final SpringPatterns<String> relaxed = new SpringPatterns<>();
   private long heapBytes;
 
+  /** Whether {@link #addFrom} finds a name in a schema. */
+  public static boolean hasAny(ApplicationSchema schema) {
+    return schema.properties().stream().anyMatch(SecretNames::isOnlyDeclared);
+  }
+
+  private static boolean isOnlyDeclared(PropertySchema property) {
+    return property.is(Trait.SECRET) && !SecretRule.looksSecret(property.name());
+  }
+
   public void addFrom(Declarations declarations) {
     for (PropertySchema property : declarations.schema().properties()) {
-      if (!property.is(Trait.SECRET) || SecretRule.looksSecret(property.name())) {
+      if (!isOnlyDeclared(property)) {
         continue;
       }
       if (declarations instanceof SpringDeclarations) {

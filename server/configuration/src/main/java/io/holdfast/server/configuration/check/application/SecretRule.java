@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import io.holdfast.formats.keys.Secrets;
 import io.holdfast.formats.keys.SpringNames;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.layers.EffectiveConfig;
@@ -8,7 +8,7 @@ import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.RuntimeSchema;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.application.PropertyProblems.Problem;
+import io.holdfast.server.configuration.check.application.PropertyProblems.Problem;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -219,6 +219,12 @@ final class SmallRyeDeclarations extends Declarations {
   }
 
   @Override
+  boolean hasOwnValue(String name) {
+    // The schema lists the runtime's settings in the application's files only as defined.
+    return isProvided(name) || (defined.contains(name) && OF_RUNTIME.matcher(name).matches());
+  }
+
+  @Override
   public boolean knows(String name) {
     return !rulesOf(declaredName(name)).isEmpty()
         || isListOfGroups(name)
@@ -227,6 +233,11 @@ final class SmallRyeDeclarations extends Declarations {
         || readsAsFlag(name)
         || OF_RUNTIME.matcher(name).matches()
         || isOverridden(name);
+  }
+
+  @Override
+  boolean isOfFramework(String name) {
+    return OF_RUNTIME.matcher(name).matches() && !isInMapping(name);
   }
 
   @Override

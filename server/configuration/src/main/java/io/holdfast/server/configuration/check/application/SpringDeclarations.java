@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.SpringNames;
@@ -8,7 +8,7 @@ import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.ValueType;
-import io.holdfast.server.schema.application.PropertyProblems.Problem;
+import io.holdfast.server.configuration.check.application.PropertyProblems.Problem;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -168,14 +168,24 @@ final class SpringDeclarations extends Declarations {
   }
 
   @Override
+  boolean hasOwnValue(String name) {
+    return isProvided(name);
+  }
+
+  @Override
   public boolean knows(String name) {
     return !declarationsOf(name).isEmpty()
         || isProvided(name)
         || defined.contains(SpringNames.letters(name))
         || readsAsFlag(name)
         || isOverridden(name)
-        || (!isInMapping(name)
-            && BoundNames.elements(name).stream().limit(1).anyMatch(OF_FRAMEWORK::contains));
+        || isOfFramework(name);
+  }
+
+  @Override
+  boolean isOfFramework(String name) {
+    return !isInMapping(name)
+        && BoundNames.elements(name).stream().limit(1).anyMatch(OF_FRAMEWORK::contains);
   }
 
   @Override

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
@@ -6,8 +6,8 @@ import io.holdfast.formats.keys.StoredProperty;
 import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.Placeholder;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.application.Expansion.Result;
-import io.holdfast.server.schema.application.Expansion.Text;
+import io.holdfast.server.configuration.check.application.Expansion.Result;
+import io.holdfast.server.configuration.check.application.Expansion.Text;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,6 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
+import io.holdfast.formats.keys.SpelText;
 import io.holdfast.formats.keys.SpringNames;
 import io.holdfast.formats.keys.StoredClaim;
 import io.holdfast.formats.keys.StoredProperty;
@@ -7,10 +8,9 @@ import io.holdfast.formats.layers.EffectiveConfig;
 import io.holdfast.formats.schema.BoundNames;
 import io.holdfast.formats.schema.PropertySchema;
 import io.holdfast.formats.schema.PropertySchema.Trait;
-import io.holdfast.formats.schema.SpelText;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.application.PropertyProblems.Problem;
+import io.holdfast.server.configuration.check.application.PropertyProblems.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

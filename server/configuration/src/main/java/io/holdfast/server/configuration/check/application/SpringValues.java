@@ -1,6 +1,6 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
-import static io.holdfast.server.schema.application.QuarkusValues.require;
+import static io.holdfast.server.configuration.check.application.QuarkusValues.require;
 
 import io.holdfast.formats.schema.Constraint;
 import io.holdfast.formats.schema.PropertySchema;

@@ -1,9 +1,9 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
+import io.holdfast.api.internal.Spelling;
 import io.holdfast.formats.keys.ListNames;
 import io.holdfast.formats.keys.PropertyName;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.input.Spelling;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,7 +46,7 @@ final class Suggestions {
         (wildcards, names) -> {
           Map<String, String> byLetters = new HashMap<>();
           names.forEach(name -> byLetters.putIfAbsent(letters(name), name));
-          groups.add(new Group(wildcards, byLetters, new Spelling(names)));
+          groups.add(new Group(wildcards, byLetters, new Spelling(names, WorkMeter::spend)));
         });
   }
 

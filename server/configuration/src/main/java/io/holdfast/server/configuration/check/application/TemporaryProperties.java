@@ -1,8 +1,8 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import io.holdfast.formats.layers.Application;
 import io.holdfast.formats.layers.EffectiveConfig;
-import io.holdfast.server.member.usecase.DraftService.PendingRestore;
+import io.holdfast.server.configuration.model.PendingRestore;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

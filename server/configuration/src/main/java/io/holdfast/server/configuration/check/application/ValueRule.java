@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.application;
+package io.holdfast.server.configuration.check.application;
 
 import io.holdfast.formats.schema.Constraint;
 import io.holdfast.formats.schema.PropertySchema;
@@ -6,7 +6,7 @@ import io.holdfast.formats.schema.PropertySchema.Trait;
 import io.holdfast.formats.schema.ValueRules;
 import io.holdfast.formats.schema.ValueType;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.rule.LinearPattern;
+import io.holdfast.server.configuration.check.rule.LinearPattern;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,10 @@
-package io.holdfast.server.schema.instance;
+package io.holdfast.server.configuration.check.instance;
 
+import io.holdfast.formats.importing.LocalProperties;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.Evidence.State;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.application.PropertyTable;
+import io.holdfast.server.configuration.check.application.PropertyTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,8 @@ public record Claims(
     List<String> restartRequired) {
   private static final int ENTRY_BYTES = 150;
   private static final Verdict PENDING = new Verdict("pending", "");
+  private static final Verdict IGNORED =
+      new Verdict(State.OVERRIDDEN.label(), "the settings that the instance has started with");
   private static final Verdict RECEIVED = new Verdict("received", "");
 
   /** A bean, field or other component that has rejected new values and kept its previous ones. */
@@ -48,9 +51,12 @@ public record Claims(
    * @param delivery whether the instance has received the stored value
    */
   Optional<Verdict> stateOf(String name, Optional<PropertyTable.Source> source, Delivery delivery) {
-    if (source.isPresent() && hasStates && delivery == Delivery.PENDING) {
-      return Optional.of(PENDING);
-    }
+    Optional<Verdict> reported = reportedState(name, source, delivery);
+    return hasStates && delivery == Delivery.PENDING ? reported.map(outdated -> PENDING) : reported;
+  }
+
+  private Optional<Verdict> reportedState(
+      String name, Optional<PropertyTable.Source> source, Delivery delivery) {
     Optional<Evidence> said = Optional.ofNullable(listed.get(name));
     Optional<State> state = said.map(Evidence::state);
     String detail = said.map(Evidence::detail).orElse("");
@@ -62,6 +68,9 @@ public record Claims(
       if (reason.isPresent()) {
         return Optional.of(new Verdict(State.REJECTED.label(), reason.get()));
       }
+    }
+    if (source.isPresent() && LocalProperties.isSetting(name)) {
+      return Optional.of(IGNORED);
     }
     if (restartRequired.contains(name) && (said.isEmpty() || !hasStates)) {
       return Optional.of(new Verdict(State.STARTUP.label(), detail));

@@ -1,16 +1,16 @@
-package io.holdfast.server.schema.instance;
+package io.holdfast.server.configuration.check.instance;
 
 import io.holdfast.formats.layers.ApplicationKeys;
 import io.holdfast.formats.rollout.Evidence;
 import io.holdfast.formats.rollout.ReportKey;
 import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.check.FullCheck;
+import io.holdfast.server.configuration.check.Viewer;
+import io.holdfast.server.configuration.check.application.PropertyTable;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.NamedLayers;
-import io.holdfast.server.member.usecase.OtherLayers;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.Viewer;
-import io.holdfast.server.schema.application.PropertyTable;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -19,8 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +46,10 @@ public record InstanceTable(
 
   private static final long ITEM_BYTES = 200;
 
+  /** The states with which a running instance says, or is about to say, whether a value works. */
+  private static final Set<String> SUPERSEDING =
+      Set.of(Evidence.State.APPLIED.label(), Evidence.State.REJECTED.label(), "pending");
+
   /** One instance; {@code instances.proto} describes the fields. */
   public record Instance(
       String application,
@@ -57,13 +63,13 @@ public record InstanceTable(
       List<String> restartRequired,
       List<String> startFallback,
       List<String> overridden,
-      boolean selected,
-      String layersProblem) {}
+      boolean selected) {}
 
   /**
    * The state that a property has on a set of instances.
    *
-   * @param set the index of that set of instances in {@link InstanceTable#sets}
+   * @param set the index of that set of instances in {@link InstanceTable#sets}. The set is empty
+   *     for a rejection that no running instance reports
    */
   public record PropertyState(String property, Claims.Verdict verdict, int set) {}
 
@@ -79,10 +85,33 @@ public record InstanceTable(
       Viewer viewer,
       Optional<String> application,
       Optional<PropertyTable> properties) {
+    Map<String, Rejections.Entry> earlier =
+        properties
+            .flatMap(
+                table ->
+                    application.map(name -> Rejections.read(store, name).shownIn(table, viewer)))
+            .orElse(Map.of());
+    return of(new Builder(store, viewer, properties, earlier), application, report -> true);
+  }
+
+  /**
+   * Builds the table without earlier rejections, and without the reports that do not say which
+   * revision their rejections refer to.
+   */
+  static InstanceTable ofReportsWithStates(
+      FullCheck check, String application, Optional<PropertyTable> properties) {
+    return of(
+        new Builder(check.store(), check.viewer(), properties, Map.of()),
+        Optional.of(application),
+        report -> report.claims().hasStates() && report.plausible());
+  }
+
+  private static InstanceTable of(
+      Builder builder, Optional<String> application, Predicate<Report> wanted) {
+    StoreView store = builder.store;
     List<KeyRange> readable =
-        viewer.readableParts(
+        builder.viewer.readableParts(
             KeyRange.prefix(application.map(ReportKey::prefixOf).orElse(ReportKey.PREFIX)));
-    Builder builder = new Builder(store, viewer, properties);
     List<Key> keys = new ArrayList<>();
     for (KeyRange part : readable) {
       store.forEach(
@@ -93,7 +122,7 @@ public record InstanceTable(
             keys.add(Key.of(pair.key()));
           });
     }
-    keys.forEach(key -> read(store, key).ifPresent(builder::add));
+    keys.forEach(key -> read(store, key).filter(wanted).ifPresent(builder::add));
     return builder.build(!readable.isEmpty(), keys.size());
   }
 
@@ -117,21 +146,28 @@ public record InstanceTable(
    * @param confirmed how up to date these instances are. Of the revisions at which the table's
    *     properties were last written, it is the newest that they have received; 0 if none is
    *     certain
+   * @param lost whether properties may have been deleted since their reports
    * @param plausible false if their reports name a revision that the store had not reached
    */
-  private record Cohort(Claims claims, long confirmed, boolean plausible) {}
+  private record Cohort(Claims claims, long confirmed, boolean lost, boolean plausible) {}
 
   private static final class Builder {
     private final StoreView store;
     private final Viewer viewer;
     private final Optional<PropertyTable> table;
+    private final Map<String, Rejections.Entry> earlier;
     private final NavigableSet<Long> revisions = new TreeSet<>(List.of(0L));
     private final Map<String, LayerChanges> changes = new HashMap<>();
     private final List<Instance> instances = new ArrayList<>();
     private final Map<ApplicationKeys, ApplicationKeys> recorded = new HashMap<>();
     private final Map<Cohort, BitSet> cohorts = new LinkedHashMap<>();
 
-    Builder(StoreView store, Viewer viewer, Optional<PropertyTable> table) {
+    Builder(
+        StoreView store,
+        Viewer viewer,
+        Optional<PropertyTable> table,
+        Map<String, Rejections.Entry> earlier) {
+      this.earlier = earlier;
       this.store = store;
       this.viewer = viewer;
       this.table = table;
@@ -161,14 +197,14 @@ public record InstanceTable(
         long confirmed = lost ? 0 : revisions.floor(Math.max(0, report.seen()));
         cohorts
             .computeIfAbsent(
-                new Cohort(claims, confirmed, report.plausible()),
+                new Cohort(claims, confirmed, lost, report.plausible()),
                 first -> {
                   WorkMeter.hold(ITEM_BYTES + claims.listedBytes() + instances.size() / Byte.SIZE);
                   return new BitSet();
                 })
             .set(instances.size());
       }
-      Optional<String> otherLayers = layersProblem(report);
+
       Instance instance =
           new Instance(
               report.application(),
@@ -177,7 +213,7 @@ public record InstanceTable(
               report.revision(),
               report.since(),
               report.layers(),
-              stateOf(report, otherLayers.isPresent()),
+              stateOf(report),
               claims.rejected(),
               claims.restartRequired(),
               report.startFallback(),
@@ -187,37 +223,33 @@ public record InstanceTable(
                   .sorted()
                   .limit(OVERRIDDEN_MAX)
                   .toList(),
-              selected,
-              otherLayers.orElse(""));
+              selected);
       WorkMeter.hold(COPIES * instance.toString().length());
       instances.add(instance);
     }
 
-    /**
-     * Describes the problem if an instance reads other shared layers than the store lists for its
-     * application. Only callers who may read a key of the application see it.
-     */
-    private Optional<String> layersProblem(Report report) {
+    /** Whether an instance reads other shared layers than the store lists for its application. */
+    private boolean lacksList(Report report) {
       return ApplicationKeys.ofLayers(report.layers())
           .filter(
               read -> read.application().equals(report.application()) && viewer.readsAnyKey(read))
-          .flatMap(
+          .filter(
               read ->
-                  OtherLayers.problem(
-                      recorded.computeIfAbsent(read, new NamedLayers(store)::resolve),
-                      read.uses()));
+                  !read.uses()
+                      .equals(
+                          recorded.computeIfAbsent(read, new NamedLayers(store)::resolve).uses()))
+          .isPresent();
     }
 
-    private String stateOf(Report report, boolean otherLayers) {
+    private String stateOf(Report report) {
       if (!report.startFallback().isEmpty()) {
         return "last-good-start";
       } else if (!report.claims().rejected().isEmpty()) {
         return "rejected";
       } else if (!report.claims().restartRequired().isEmpty()) {
         return "restart-required";
-      } else if (otherLayers) {
-        return "other-layers";
-      } else if (readableLayers(report).anyMatch(one -> one.changedSince(report.revision()))) {
+      } else if (lacksList(report)
+          || readableLayers(report).anyMatch(one -> one.changedSince(report.revision()))) {
         return "behind";
       }
       return report.plausible() && report.layers().stream().allMatch(this::mayRead)
@@ -263,12 +295,18 @@ public record InstanceTable(
                 mayBeHidden || !cohort.plausible
                     ? Claims.Delivery.UNCERTAIN
                     : Claims.Delivery.RECEIVED;
+            boolean pending = cohort.lost || revision > cohort.confirmed;
             cohort
                 .claims
-                .stateOf(
-                    name, source, revision > cohort.confirmed ? Claims.Delivery.PENDING : known)
+                .stateOf(name, source, pending ? Claims.Delivery.PENDING : known)
                 .ifPresent(one -> verdicts.computeIfAbsent(one, first -> new BitSet()).or(members));
           });
+      if (verdicts.keySet().stream().map(Claims.Verdict::state).noneMatch(SUPERSEDING::contains)) {
+        Optional.ofNullable(earlier.get(name))
+            .filter(one -> source.filter(one::isAbout).isPresent())
+            .map(one -> new Claims.Verdict(Evidence.State.REJECTED.label(), one.detail()))
+            .ifPresent(one -> verdicts.put(one, new BitSet()));
+      }
       return verdicts;
     }
 

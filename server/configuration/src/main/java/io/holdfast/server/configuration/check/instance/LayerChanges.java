@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.instance;
+package io.holdfast.server.configuration.check.instance;
 
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.text.WorkMeter;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.instance;
+package io.holdfast.server.configuration.check.instance;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

@@ -2,4 +2,4 @@
  * Derives the state of each running instance, and of each property on it, from the instance reports
  * and the stored keys. It runs on the threads of {@code ClientWork}.
  */
-package io.holdfast.server.schema.instance;
+package io.holdfast.server.configuration.check.instance;

@@ -1,9 +1,9 @@
-package io.holdfast.server.schema.json;
+package io.holdfast.server.configuration.check.json;
 
 import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
 import io.holdfast.formats.text.WorkMeter;
-import io.holdfast.server.schema.rule.LinearPattern;
+import io.holdfast.server.configuration.check.rule.LinearPattern;
 import java.util.function.Supplier;
 
 /**

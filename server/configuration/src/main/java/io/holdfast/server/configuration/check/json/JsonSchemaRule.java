@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.json;
+package io.holdfast.server.configuration.check.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -14,12 +14,13 @@ import com.networknt.schema.SchemaValidatorsConfig;
 import com.networknt.schema.SpecVersion;
 import com.networknt.schema.ValidationMessage;
 import com.networknt.schema.resource.AllowSchemaLoader;
+import io.holdfast.api.internal.Spelling;
 import io.holdfast.formats.keys.StoredDocument;
 import io.holdfast.formats.keys.StoredValue;
 import io.holdfast.formats.parse.Syntax;
-import io.holdfast.server.input.Spelling;
-import io.holdfast.server.schema.rule.Finding;
-import io.holdfast.server.schema.rule.LinearPattern;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.check.rule.LinearPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -64,7 +65,7 @@ public final class JsonSchemaRule {
           "unsupported $schema " + dialect + "; use draft 4, 6, 7, 2019-09 or 2020-12");
     }
     SchemaInspection inspection = new SchemaInspection(schema);
-    propertyNames = new Spelling(new TreeSet<>(inspection.propertyNames()));
+    propertyNames = new Spelling(new TreeSet<>(inspection.propertyNames()), WorkMeter::spend);
     warnings = inspection.warnings();
     JsonSchemaFactory factory = factory();
     try {

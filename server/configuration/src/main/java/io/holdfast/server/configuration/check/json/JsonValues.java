@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.json;
+package io.holdfast.server.configuration.check.json;
 
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.holdfast.formats.parse.JsonParser;
 import io.holdfast.formats.parse.Syntax;
 import io.holdfast.formats.parse.Tree;
 import io.holdfast.formats.text.Warnings;
@@ -65,7 +66,11 @@ final class JsonValues {
               })
           .toList();
     }
-    syntax.trees(text, false, new Warnings());
+    if (syntax == Syntax.JSON) {
+      JsonParser.parseStored(text, false, new Warnings());
+    } else {
+      syntax.trees(text, false, new Warnings());
+    }
     try {
       return syntax == Syntax.JSON ? List.of(JSON.readTree(text)) : ofYaml(text);
     } catch (JsonProcessingException invalid) {

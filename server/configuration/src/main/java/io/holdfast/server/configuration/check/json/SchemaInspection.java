@@ -1,8 +1,9 @@
-package io.holdfast.server.schema.json;
+package io.holdfast.server.configuration.check.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.holdfast.server.input.Spelling;
-import io.holdfast.server.schema.rule.LinearPattern;
+import io.holdfast.api.internal.Spelling;
+import io.holdfast.formats.text.WorkMeter;
+import io.holdfast.server.configuration.check.rule.LinearPattern;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class SchemaInspection {
                   + " dependentRequired dependentSchemas allOf anyOf oneOf not then else $ref")
               .split(" ", -1));
 
-  private static final Spelling SPELLING = new Spelling(KEYWORDS);
+  private static final Spelling SPELLING = new Spelling(KEYWORDS, WorkMeter::spend);
 
   private final Map<String, LinearPattern> patterns = new HashMap<>();
   private final Set<String> propertyNames = new HashSet<>();

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.json;
+package io.holdfast.server.configuration.check.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.rule;
+package io.holdfast.server.configuration.check.rule;
 
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.rule;
+package io.holdfast.server.configuration.check.rule;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;

@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.usecase;
+package io.holdfast.server.configuration.check.usecase;
 
 import io.holdfast.server.apply.CommandResult;
 import io.holdfast.server.apply.Operation;
@@ -7,6 +7,16 @@ import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.AuthState;
 import io.holdfast.server.auth.Caller;
 import io.holdfast.server.auth.Privilege;
+import io.holdfast.server.configuration.check.Catalog;
+import io.holdfast.server.configuration.check.DocumentCheck;
+import io.holdfast.server.configuration.check.FlagCheck;
+import io.holdfast.server.configuration.check.FullCheck;
+import io.holdfast.server.configuration.check.PendingRestores;
+import io.holdfast.server.configuration.check.QuickCheck;
+import io.holdfast.server.configuration.check.SchemaCache;
+import io.holdfast.server.configuration.check.Viewer;
+import io.holdfast.server.configuration.check.Write;
+import io.holdfast.server.configuration.check.rule.Finding;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.logging.SparseLog;
@@ -17,30 +27,19 @@ import io.holdfast.server.member.replica.StoreView;
 import io.holdfast.server.member.replica.WriteCheck;
 import io.holdfast.server.member.replica.WritePreview;
 import io.holdfast.server.member.replica.WriteRequest;
-import io.holdfast.server.member.usecase.PendingRestores;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.Catalog;
-import io.holdfast.server.schema.DocumentCheck;
-import io.holdfast.server.schema.FlagCheck;
-import io.holdfast.server.schema.FullCheck;
-import io.holdfast.server.schema.QuickCheck;
-import io.holdfast.server.schema.SchemaCache;
-import io.holdfast.server.schema.Viewer;
-import io.holdfast.server.schema.Write;
-import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.Exemption;
-import io.holdfast.server.service.Preview;
-import io.holdfast.server.service.Preview.Kind;
 import io.holdfast.server.service.Requester;
 import io.holdfast.server.service.Response;
+import io.holdfast.server.service.WriteFinding;
+import io.holdfast.server.service.WriteFinding.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -67,12 +66,12 @@ public final class SchemaCheck implements WriteCheck {
   private final MemberContext member;
   private final ClientWork work;
   private final SchemaCache cache;
-  private final Supplier<PendingRestores> restores;
+  private final PendingRestores restores;
   private final SchemaUpdates updates;
   private final SparseLog warnings = SparseLog.of(LOGGER);
   private final SparseLog rollbacks = SparseLog.of(LOGGER);
 
-  public SchemaCheck(Replica replica, SchemaCache cache, Supplier<PendingRestores> restores) {
+  public SchemaCheck(Replica replica, SchemaCache cache, PendingRestores restores) {
     this.member = replica.context();
     this.work = replica.clientWork();
     this.cache = cache;
@@ -151,7 +150,7 @@ public final class SchemaCheck implements WriteCheck {
 
   /** The quick check knows only the schemas and the present values. */
   private boolean mayBeQuick(Operation write, Set<KeyRange> documents) {
-    return documents.isEmpty() && !restores.get().mayAffect(write);
+    return documents.isEmpty() && !restores.mayAffect(write);
   }
 
   /**
@@ -167,8 +166,7 @@ public final class SchemaCheck implements WriteCheck {
             store -> {
               Viewer viewer = new Viewer(member.applier().auth(), who.viewer(), preview::over);
               FullCheck check = new FullCheck(store, cache, viewer);
-              return Map.entry(
-                  check, check.withRestores(check.ofWrites(writes), write, restores.get()));
+              return Map.entry(check, check.withRestores(check.ofWrites(writes), write, restores));
             })
         .thenAccept(checked -> report(who, checked.getKey(), checked.getValue(), preview));
   }
@@ -186,7 +184,7 @@ public final class SchemaCheck implements WriteCheck {
         .forEach(
             one ->
                 preview.add(
-                    new Preview.Finding(
+                    new WriteFinding(
                         Kind.SCHEMA,
                         one.violation() && !override,
                         one.key(),
@@ -195,7 +193,7 @@ public final class SchemaCheck implements WriteCheck {
     check
         .viewer()
         .rollbackWarning()
-        .ifPresent(text -> preview.add(new Preview.Finding(Kind.SCHEMA, false, "", "", text)));
+        .ifPresent(text -> preview.add(new WriteFinding(Kind.SCHEMA, false, "", "", text)));
     check.viewer().omissions().forEach(preview::note);
   }
 
@@ -247,7 +245,7 @@ public final class SchemaCheck implements WriteCheck {
       return new Checked(List.of(), check.viewer(), Set.of());
     }
     return new Checked(
-        check.withRestores(check.forWriter(writes), write, restores.get()),
+        check.withRestores(check.forWriter(writes), write, restores),
         check.viewer(),
         check.deletedBy(writes));
   }

@@ -1,19 +1,19 @@
-package io.holdfast.server.schema.usecase;
+package io.holdfast.server.configuration.check.usecase;
 
 import io.holdfast.server.apply.AppliedListener;
 import io.holdfast.server.apply.Command;
 import io.holdfast.server.apply.Operation;
+import io.holdfast.server.configuration.check.Catalog;
+import io.holdfast.server.configuration.check.SchemaCache;
+import io.holdfast.server.configuration.check.Write;
+import io.holdfast.server.configuration.model.NamedLayers;
 import io.holdfast.server.member.replica.MemberContext;
 import io.holdfast.server.member.replica.PinnedView;
 import io.holdfast.server.member.replica.StoreView;
-import io.holdfast.server.member.usecase.NamedLayers;
 import io.holdfast.server.mvcc.CommittedRevision;
 import io.holdfast.server.mvcc.Event;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.MvccStore;
-import io.holdfast.server.schema.Catalog;
-import io.holdfast.server.schema.SchemaCache;
-import io.holdfast.server.schema.Write;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;

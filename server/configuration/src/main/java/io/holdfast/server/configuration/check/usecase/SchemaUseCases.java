@@ -1,4 +1,4 @@
-package io.holdfast.server.schema.usecase;
+package io.holdfast.server.configuration.check.usecase;
 
 import io.holdfast.formats.keys.Dialect;
 import io.holdfast.formats.keys.KnownDialect;
@@ -15,35 +15,35 @@ import io.holdfast.server.apply.Operation;
 import io.holdfast.server.apply.WriteCost;
 import io.holdfast.server.auth.AccessKind;
 import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.check.Catalog;
+import io.holdfast.server.configuration.check.FullCheck;
+import io.holdfast.server.configuration.check.Mode;
+import io.holdfast.server.configuration.check.PendingRestores;
+import io.holdfast.server.configuration.check.PlanService;
+import io.holdfast.server.configuration.check.Planner;
+import io.holdfast.server.configuration.check.SchemaCache;
+import io.holdfast.server.configuration.check.SchemaFile;
+import io.holdfast.server.configuration.check.StoredSchema;
+import io.holdfast.server.configuration.check.TeamSecrets;
+import io.holdfast.server.configuration.check.Viewer;
+import io.holdfast.server.configuration.check.Write;
+import io.holdfast.server.configuration.check.application.PropertyTable;
+import io.holdfast.server.configuration.check.application.TemporaryProperties;
+import io.holdfast.server.configuration.check.instance.InstanceTable;
+import io.holdfast.server.configuration.check.rule.Finding;
+import io.holdfast.server.configuration.model.ApplicationDirectory;
+import io.holdfast.server.configuration.model.DeclaredProfiles;
+import io.holdfast.server.configuration.model.Plan;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.member.replica.ClientWork;
 import io.holdfast.server.member.replica.MemberContext;
-import io.holdfast.server.member.usecase.ApplicationDirectory;
-import io.holdfast.server.member.usecase.DeclaredProfiles;
-import io.holdfast.server.member.usecase.DraftService;
 import io.holdfast.server.member.usecase.OtherMembers;
 import io.holdfast.server.memory.ResponseMemory;
 import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
-import io.holdfast.server.schema.Catalog;
-import io.holdfast.server.schema.FullCheck;
-import io.holdfast.server.schema.Mode;
-import io.holdfast.server.schema.Planner;
-import io.holdfast.server.schema.SchemaCache;
-import io.holdfast.server.schema.SchemaFile;
-import io.holdfast.server.schema.StoredSchema;
-import io.holdfast.server.schema.TeamSecrets;
-import io.holdfast.server.schema.Viewer;
-import io.holdfast.server.schema.Write;
-import io.holdfast.server.schema.application.PropertyTable;
-import io.holdfast.server.schema.application.TemporaryProperties;
-import io.holdfast.server.schema.instance.InstanceTable;
-import io.holdfast.server.schema.rule.Finding;
 import io.holdfast.server.service.KeyValueService;
 import io.holdfast.server.service.LeaseService;
-import io.holdfast.server.service.Plan;
-import io.holdfast.server.service.PlanService;
 import io.holdfast.server.service.Response;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -313,7 +313,7 @@ public record SchemaUseCases(
    */
   public CompletionStage<Response<List<KnownDialect>>> dialects(
       Caller caller, List<String> targets) {
-    return read(caller, check -> targets.stream().map(check::dialectOf).toList());
+    return read(asPlanner(caller), check -> targets.stream().map(check::dialectOf).toList());
   }
 
   private static boolean maySee(Viewer viewer, SchemaKey name) {
@@ -400,7 +400,8 @@ public record SchemaUseCases(
       Optional<Dialect> assumed,
       boolean maskEncrypted,
       boolean expand,
-      DraftService drafts) {
+      boolean lasting,
+      PendingRestores restores) {
     return read(
         caller,
         check -> {
@@ -410,11 +411,17 @@ public record SchemaUseCases(
               .checkKeys(caller, KeyRange.prefix(place.target()), AccessKind.READ);
           declaredProfiles(check, caller).requireForRead(place, profiles);
           ApplicationKeys resolved = check.resolve(place);
-          PropertyTable table = check.table(resolved, profiles, assumed, maskEncrypted, expand);
+          Function<List<String>, Map<Octets, Optional<StoredValue>>> writes =
+              layers -> lasting ? restores.lastingValues(check.store(), caller, layers) : Map.of();
+          PropertyTable table =
+              check.table(resolved, profiles, assumed, maskEncrypted, expand, writes);
           return new Properties(
               table,
               check.temporary(
-                  resolved, profiles, table, drafts.pendingRestores(check.store(), caller, place)));
+                  resolved,
+                  profiles,
+                  table,
+                  restores.pendingRestores(check.store(), caller, place)));
         });
   }
 
@@ -442,7 +449,9 @@ public record SchemaUseCases(
               check.store(),
               check.viewer(),
               Optional.of(place.application()),
-              Optional.of(check.table(check.resolve(place), profiles, assumed, false, false)));
+              Optional.of(
+                  check.table(
+                      check.resolve(place), profiles, assumed, false, false, layers -> Map.of())));
         });
   }
 
@@ -455,7 +464,7 @@ public record SchemaUseCases(
 
   public CompletionStage<Response<Layers>> layers(Caller caller, String root) {
     return read(
-        caller,
+        asPlanner(caller),
         check -> {
           ApplicationDirectory directory = check.directory();
           List<String> layers = directory.layers(root);
@@ -477,10 +486,12 @@ public record SchemaUseCases(
    * steps} is the write of one revision.
    */
   public CompletionStage<Response<Plan>> plan(
-      Caller caller,
+      Caller user,
       List<Map<Octets, Optional<StoredValue>>> steps,
       PlanService.Options options,
       long requestBytes) {
+    // A plan without changes has no values. It only checks the names of applications and profiles.
+    Caller caller = steps.stream().allMatch(Map::isEmpty) ? asPlanner(user) : user;
     return work.admit(
         caller,
         requestBytes,
@@ -500,6 +511,10 @@ public record SchemaUseCases(
                   }
                   return new Planner(check, options).ofChanges(steps);
                 }));
+  }
+
+  private Caller asPlanner(Caller caller) {
+    return member.applier().auth().asPlanner(caller);
   }
 
   private DeclaredProfiles declaredProfiles(FullCheck check, Caller caller) {

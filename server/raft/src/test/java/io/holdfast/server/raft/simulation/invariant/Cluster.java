@@ -1,6 +1,6 @@
 package io.holdfast.server.raft.simulation.invariant;
 
-import io.holdfast.server.raft.Entry;
+import io.holdfast.server.raft.log.Entry;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.simulation.SimulatedNode;
 import java.util.List;

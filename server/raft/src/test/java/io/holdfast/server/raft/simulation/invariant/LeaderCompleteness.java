@@ -1,7 +1,7 @@
 package io.holdfast.server.raft.simulation.invariant;
 
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.Ready;
+import io.holdfast.server.raft.log.Entry;
 import io.holdfast.server.raft.simulation.SimulatedNode;
 import io.holdfast.server.raft.simulation.SimulationFailure;
 import java.util.ArrayList;

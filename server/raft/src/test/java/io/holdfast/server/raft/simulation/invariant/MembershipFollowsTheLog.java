@@ -1,7 +1,7 @@
 package io.holdfast.server.raft.simulation.invariant;
 
 import io.holdfast.server.raft.Ready;
-import io.holdfast.server.raft.SnapshotMetadata;
+import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfState;
 import io.holdfast.server.raft.simulation.SimulatedNode;
 import io.holdfast.server.raft.simulation.SimulationFailure;

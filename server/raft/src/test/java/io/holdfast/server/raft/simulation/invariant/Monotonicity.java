@@ -1,8 +1,8 @@
 package io.holdfast.server.raft.simulation.invariant;
 
-import io.holdfast.server.raft.Entry;
 import io.holdfast.server.raft.RaftStatus;
 import io.holdfast.server.raft.Ready;
+import io.holdfast.server.raft.log.Entry;
 import io.holdfast.server.raft.simulation.SimulatedNode;
 import io.holdfast.server.raft.simulation.SimulationFailure;
 import java.util.HashMap;
