@@ -19,6 +19,7 @@ import io.holdfast.server.raft.log.SnapshotMetadata;
 import io.holdfast.server.raft.membership.ConfChange;
 import io.holdfast.server.raft.message.AppendEntries;
 import io.holdfast.server.raft.message.AppendEntriesResponse;
+import io.holdfast.server.raft.message.ForwardPropose;
 import io.holdfast.server.raft.message.InstallSnapshot;
 import io.holdfast.server.raft.message.Message;
 import io.holdfast.server.raft.message.ReadIndex;
@@ -58,6 +59,11 @@ final class CoreDriver implements Loop.Work {
   private final AdaptivePersistence persistence;
   private final RecoveryPoints recoveryPoints;
   private final PeerDistances distances;
+  private final FollowerPacing pacing;
+
+  /** Followers' proposals wait here, in order, while {@link #pacing} holds. */
+  private final ArrayDeque<ForwardPropose> heldForwards = new ArrayDeque<>();
+
   private final ElectionLog elections;
   private final ApplyQueue applying;
   private final CountDownLatch leadershipGone = new CountDownLatch(1);
@@ -92,6 +98,7 @@ final class CoreDriver implements Loop.Work {
     status = core.status();
     originNanos = ports.clock().nanoTime() - 1;
     distances = new PeerDistances(options.nearNanos());
+    pacing = new FollowerPacing(ports.clock(), core::progress);
     elections = new ElectionLog(ports.clock());
     snapshots = new SnapshotArrivals(ports.stateMachine());
     persistence =
@@ -217,11 +224,19 @@ final class CoreDriver implements Loop.Work {
   }
 
   private void receive(Message message) {
+    if (message instanceof ForwardPropose forward && (!heldForwards.isEmpty() || isPaced())) {
+      heldForwards.addLast(forward);
+      return;
+    }
     if (message instanceof AppendEntriesResponse response && status.isLeader()) {
       distances.answered(response, ports.clock().nanoTime()).ifPresent(followUps::addLast);
     }
     Input.Receive received = new Input.Receive(message);
     step(message instanceof ReadIndex ? at(ports.clock().nanoTime(), received) : received);
+  }
+
+  private boolean isPaced() {
+    return status.isLeader() && pacing.holds();
   }
 
   private Input at(long nowNanos, Input input) {
@@ -244,6 +259,12 @@ final class CoreDriver implements Loop.Work {
 
   @Override
   public void gathered() {
+    if (isPaced()) {
+      return;
+    }
+    while (!heldForwards.isEmpty()) {
+      step(new Input.Receive(heldForwards.removeFirst()));
+    }
     while (!proposals.isEmpty()
         && status.hasLeader()
         && status.transferTarget() == 0
@@ -368,6 +389,9 @@ final class CoreDriver implements Loop.Work {
       readsLocally = false;
     }
     tellOfMembershipChanges(ready.entries());
+    if (status.isLeader()) {
+      pacing.appended(ready.entries());
+    }
     sendAtOnce(ready.messages());
     if (membersChanged) {
       persistence.adapt(status);
@@ -442,6 +466,7 @@ final class CoreDriver implements Loop.Work {
     if (after.isLeader() && (!before.isLeader() || before.term() != after.term())) {
       firstIndexOfLeadership = after.lastIndex();
       distances.forget();
+      pacing.reset();
     }
     readsLocally =
         after.isLeader()
@@ -476,7 +501,8 @@ final class CoreDriver implements Loop.Work {
     if (!recoveryPoints.recorded(point)) {
       return;
     }
-    long keepFrom = recoveryPoints.keepFromIndex(point, ports.clock().nanoTime());
+    long keepFrom =
+        recoveryPoints.keepFromIndex(point, pacing.oldestNeededIndex(), ports.clock().nanoTime());
     step(new Input.SnapshotSaved(point, keepFrom));
     before.ifPresent(persistence::recoveryPoint);
   }

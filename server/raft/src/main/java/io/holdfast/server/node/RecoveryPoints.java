@@ -174,11 +174,18 @@ final class RecoveryPoints {
     forgottenIndex = Math.max(forgottenIndex, index);
   }
 
-  /** The first index that stays in memory behind a point. */
-  long keepFromIndex(SnapshotMetadata point, long nowNanos) {
+  /**
+   * The first index that stays in memory behind a point.
+   *
+   * @param pacedIndex entries from here on are exempt from the limit on bytes, because {@link
+   *     FollowerPacing} bounds them
+   */
+  long keepFromIndex(SnapshotMetadata point, long pacedIndex, long nowNanos) {
     holds.values().removeIf(hold -> nowNanos - hold.untilNanos() >= 0);
     long byCount = Math.min(point.index() - options.snapshotCatchupEntries() + 1, oldestHeld());
-    long byBytes = recent.isEmpty() ? point.index() + 1 : recent.peekFirst().firstIndex();
+    long byBytes =
+        Math.min(
+            pacedIndex, recent.isEmpty() ? point.index() + 1 : recent.peekFirst().firstIndex());
     return Math.min(point.index() + 1, Math.max(forgottenIndex + 1, Math.max(byCount, byBytes)));
   }
 

@@ -423,7 +423,7 @@ class ClusterNodeTest {
     return harness;
   }
 
-  private static void elect(NodeHarness harness) throws InterruptedException {
+  static void elect(NodeHarness harness) throws InterruptedException {
     elect(harness, 1, 1);
   }
 

@@ -44,7 +44,7 @@ class RecoveryPointsTest {
   @Test
   void whatASlowFollowerNeedsStaysAndNoMore() {
     apply(300, 10);
-    assertEquals(291, points.keepFromIndex(at(300), START));
+    assertEquals(291, keptFrom(300, START));
   }
 
   @Test
@@ -52,10 +52,10 @@ class RecoveryPointsTest {
     apply(300, 10);
     points.transferBegins(PEER, 300, START);
     apply(500, 10);
-    assertEquals(301, points.keepFromIndex(at(800), START));
+    assertEquals(301, keptFrom(800, START));
     points.transferEnded(PEER, true, START);
-    assertEquals(301, points.keepFromIndex(at(800), START), "it catches up now");
-    assertEquals(791, points.keepFromIndex(at(800), START + TimeUnit.SECONDS.toNanos(31)));
+    assertEquals(301, keptFrom(800, START), "it catches up now");
+    assertEquals(791, keptFrom(800, START + TimeUnit.SECONDS.toNanos(31)));
   }
 
   @Test
@@ -74,9 +74,9 @@ class RecoveryPointsTest {
     points.transferBegins(3, 310, START);
     points.transferEnded(PEER, false, START);
     apply(500, 10);
-    assertEquals(311, points.keepFromIndex(at(800), START));
+    assertEquals(311, keptFrom(800, START));
     points.transferEnded(3, false, START);
-    assertEquals(791, points.keepFromIndex(at(800), START));
+    assertEquals(791, keptFrom(800, START));
   }
 
   @Test
@@ -84,7 +84,7 @@ class RecoveryPointsTest {
     apply(300, 10);
     points.transferBegins(PEER, 300, START);
     apply(500, 10);
-    assertEquals(791, points.keepFromIndex(at(800), START + TimeUnit.MINUTES.toNanos(16)));
+    assertEquals(791, keptFrom(800, START + TimeUnit.MINUTES.toNanos(16)));
   }
 
   @Test
@@ -98,7 +98,7 @@ class RecoveryPointsTest {
     for (int i = 0; i < count; i++) {
       apply(List.of(new Entry(++index, 1, EntryType.NORMAL, shared)));
     }
-    long kept = index - points.keepFromIndex(at(index), START) + 1;
+    long kept = index - keptFrom(index, START) + 1;
     assertTrue(kept * large <= bound + large, kept + " entries of a MiB are kept");
     assertTrue(kept > 10, "it holds what it can");
   }
@@ -120,6 +120,10 @@ class RecoveryPointsTest {
   private void apply(List<Entry> entries) {
     state.apply(entries);
     points.applied(entries);
+  }
+
+  private long keptFrom(long point, long nowNanos) {
+    return points.keepFromIndex(at(point), Long.MAX_VALUE, nowNanos);
   }
 
   private static SnapshotMetadata at(long index) {
