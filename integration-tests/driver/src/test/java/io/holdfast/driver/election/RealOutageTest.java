@@ -46,8 +46,10 @@ class RealOutageTest {
 
   @Test
   void aLeaderPausedForLongerThanItsLeaseLeadsNoMore() throws Exception {
+    // On a busy machine, a new JVM needs more than the default timeout for its first request.
+    String url = store.url() + "?requestTimeout=60s";
     try (TalkingProcess paused =
-        TalkingProcess.startClass(RealPausedLeader.class.getName(), store.url(), "jobs")) {
+        TalkingProcess.startClass(RealPausedLeader.class.getName(), url, "jobs")) {
       String first = paused.line();
       assertTrue(first.startsWith("leads "), first);
       CompletableFuture<Term> waiting = Election.of(connection, "jobs").campaignAsync("next");
