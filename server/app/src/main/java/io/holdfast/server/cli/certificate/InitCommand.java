@@ -78,7 +78,11 @@ public final class InitCommand implements Callable<Integer> {
           e);
     }
     for (PlannedMember member : members) {
-      Output.print("Copy " + directory.resolve(member.name()) + " to " + member.host() + ".\n");
+      Path folder = directory.resolve(member.name());
+      Output.print(
+          member.isLoopback()
+              ? "Wrote " + folder + " for this host.\n"
+              : "Copy " + folder + " to " + member.host() + ".\n");
     }
     Output.print(
         """

@@ -75,7 +75,7 @@ public record PlannedMember(String name, String host, int clientPort) {
         : new MemberUrl("https", host.contains(":") ? "::" : "0.0.0.0", advertised.port());
   }
 
-  private boolean isLoopback() {
+  boolean isLoopback() {
     return host.equalsIgnoreCase("localhost")
         || (InetAddresses.isInetAddress(host) && InetAddresses.forString(host).isLoopbackAddress());
   }

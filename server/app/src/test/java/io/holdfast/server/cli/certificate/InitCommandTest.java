@@ -10,7 +10,9 @@ import io.holdfast.server.app.flag.FlagValues;
 import io.holdfast.server.app.flag.ServerOptions;
 import io.holdfast.server.app.flag.UsageException;
 import io.holdfast.server.input.SavedForm;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -91,6 +93,25 @@ class InitCommandTest {
         assertEquals(Files.isDirectory(file) ? "rwx------" : "rw-------", mode, file.toString());
       }
     }
+  }
+
+  @Test
+  void onlyTheFolderOfAnotherHostHasToBeCopied() {
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    PrintStream original = System.out;
+    System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    try {
+      assertEquals(0, init("a=localhost b=127.0.0.1:2479 c=n1.example"));
+    } finally {
+      System.setOut(original);
+    }
+    Path cluster = directory.resolve("cluster");
+    assertEquals(
+        List.of(
+            "Wrote " + cluster.resolve("a") + " for this host.",
+            "Wrote " + cluster.resolve("b") + " for this host.",
+            "Copy " + cluster.resolve("c") + " to n1.example."),
+        printed.toString(StandardCharsets.UTF_8).lines().limit(3).toList());
   }
 
   @Test
