@@ -3,7 +3,7 @@ package io.holdfast.driver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.driver.testing.SettingsPage;
+import io.holdfast.driver.testing.GeneratedPage;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 class DriverPropertiesPageTest {
   @Test
   void thePageTellsWhatTheCodeDoes() throws IOException {
-    SettingsPage.assertShows(
-        Boolean.getBoolean("holdfast.docs.update"),
-        "driver properties",
-        "| Property | Default | Description |\n|---|---|---|\n"
-            + Stream.of(DriverProperty.values())
-                .map(DriverPropertiesPageTest::row)
-                .collect(Collectors.joining()));
+    GeneratedPage.marked("settings.md", "driver properties")
+        .check(
+            "| Property | Default | Description |\n|---|---|---|\n"
+                + Stream.of(DriverProperty.values())
+                    .map(DriverPropertiesPageTest::row)
+                    .collect(Collectors.joining()),
+            Boolean.getBoolean("holdfast.docs.update"));
   }
 
   @Test

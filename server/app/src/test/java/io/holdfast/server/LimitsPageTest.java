@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.holdfast.driver.DriverProperty;
+import io.holdfast.driver.testing.GeneratedPage;
 import io.holdfast.server.app.flag.FlagType;
 import io.holdfast.server.app.flag.Flags;
 import io.holdfast.server.disk.SpacePlan;
@@ -192,7 +193,7 @@ class LimitsPageTest {
   private static Path source(String type, String word) {
     Pattern mention = Pattern.compile("\\b" + Pattern.quote(word) + "\\b");
     List<Path> files =
-        GeneratedPage.sources().stream()
+        SourceFilesTest.SOURCES.stream()
             .filter(file -> file.endsWith(type + ".java"))
             .filter(file -> mention.matcher(GeneratedPage.read(file)).find())
             .toList();

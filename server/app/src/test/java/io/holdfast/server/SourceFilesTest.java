@@ -34,13 +34,13 @@ import org.junit.jupiter.api.Test;
 
 /** A file that nobody can read in one sitting has more than one responsibility. */
 @Tag("unit")
-class SourceFilesTest {
+public class SourceFilesTest {
   private static final int LINES_MAX = 700;
   private static final Pattern THREADS = Pattern.compile("(?i)thread|loop|timer");
   private static final int METHOD_LINES_MAX = 70;
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent().getParent();
   private static final String SERVER = Path.of("java", "io", "holdfast", "server").toString();
-  static final List<Path> SOURCES =
+  public static final List<Path> SOURCES =
       Stream.of("server", "driver", "config-source")
           .flatMap(folder -> javaFilesBelow(ROOT.resolve(folder)).stream())
           .filter(file -> file.toString().contains(Path.of("src", "main", "java").toString()))

@@ -17,7 +17,7 @@ import io.holdfast.driver.ErrorState;
 import io.holdfast.driver.HoldfastException;
 import io.holdfast.driver.internal.Failure.Executed;
 import io.holdfast.driver.internal.Failure.Next;
-import io.holdfast.driver.testing.SettingsPage;
+import io.holdfast.driver.testing.GeneratedPage;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -203,19 +203,21 @@ class FailureTableTest {
 
   @Test
   void thePageShowsTheTable() throws IOException {
-    SettingsPage.assertShows(
-        Boolean.getBoolean("holdfast.docs.update"),
-        "error states",
-        "| State | Name | Transient | Description |\n|---|---|---|---|\n"
-            + Stream.of(ErrorState.values())
-                .map(FailureTableTest::row)
-                .collect(Collectors.joining()));
-    SettingsPage.assertShows(
-        Boolean.getBoolean("holdfast.docs.update"),
-        "server errors",
-        "| Server message | gRPC code | Write executed | Retry | State | Reason |\n"
-            + "|---|---|---|---|---|---|\n"
-            + Stream.of(Failure.values()).map(FailureTableTest::row).collect(Collectors.joining()));
+    GeneratedPage.marked("settings.md", "error states")
+        .check(
+            "| State | Name | Transient | Description |\n|---|---|---|---|\n"
+                + Stream.of(ErrorState.values())
+                    .map(FailureTableTest::row)
+                    .collect(Collectors.joining()),
+            Boolean.getBoolean("holdfast.docs.update"));
+    GeneratedPage.marked("settings.md", "server errors")
+        .check(
+            "| Server message | gRPC code | Write executed | Retry | State | Reason |\n"
+                + "|---|---|---|---|---|---|\n"
+                + Stream.of(Failure.values())
+                    .map(FailureTableTest::row)
+                    .collect(Collectors.joining()),
+            Boolean.getBoolean("holdfast.docs.update"));
   }
 
   private static ErrorState toldOfWrites(Failure failure) {

@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.toCollection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.holdfast.server.GeneratedPage;
+import io.holdfast.driver.testing.GeneratedPage;
 import io.holdfast.server.app.flag.Flags;
 import io.holdfast.server.cli.access.ExitCodes;
 import java.lang.reflect.Field;

@@ -5,7 +5,8 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.holdfast.server.GeneratedPage;
+import io.holdfast.driver.testing.GeneratedPage;
+import io.holdfast.server.SourceFilesTest;
 import io.holdfast.server.auth.Tenant;
 import io.holdfast.server.auth.TenantQuotas;
 import io.holdfast.server.backupfile.archive.ArchivePlace;
@@ -84,7 +85,7 @@ class MetricsPageTest {
           new Description("gauge", List.of(), meter.getId().getDescription()));
     }
     List<String> named = new ArrayList<>();
-    for (Path file : GeneratedPage.sources()) {
+    for (Path file : SourceFilesTest.SOURCES) {
       String source = GeneratedPage.read(file);
       if (file.toString().replace('\\', '/').contains("/io/holdfast/server/")) {
         found(SERVER_NAME, source).forEach(named::add);

@@ -25,7 +25,7 @@ import io.holdfast.api.holdfastpb.StartsGrpc;
 import io.holdfast.api.holdfastpb.TenantsGrpc;
 import io.holdfast.api.v3electionpb.ElectionGrpc;
 import io.holdfast.api.v3lockpb.LockGrpc;
-import io.holdfast.server.GeneratedPage;
+import io.holdfast.driver.testing.GeneratedPage;
 import io.holdfast.server.grpc.LiveMember;
 import io.quarkus.test.junit.QuarkusTest;
 import io.vertx.core.json.JsonObject;

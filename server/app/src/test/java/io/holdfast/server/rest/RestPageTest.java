@@ -4,7 +4,8 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.holdfast.server.GeneratedPage;
+import io.holdfast.driver.testing.GeneratedPage;
+import io.holdfast.server.SourceFilesTest;
 import io.holdfast.server.app.openapi.DescriptionResource;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.rest.http.Problem;
@@ -107,7 +108,7 @@ class RestPageTest {
   @Test
   void everyResourceMethodIsARoute() throws Exception {
     Set<String> served = new TreeSet<>();
-    for (var source : GeneratedPage.sources()) {
+    for (var source : SourceFilesTest.SOURCES) {
       if (GeneratedPage.read(source).contains("import " + Path.class.getName() + ";")) {
         String name =
             source.toString().replaceAll("[/\\\\]", ".").replaceAll(".*src.main.java.|.java$", "");

@@ -3,11 +3,10 @@ package io.holdfast.server.app.flag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.holdfast.driver.testing.GeneratedPage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,11 +16,6 @@ import org.junit.jupiter.api.Test;
 @Tag("unit")
 class FlagsTest {
   /** The tests run in the server's folder; the page lies beside it. */
-  private static final Path PAGE = Path.of("../..", "docs", "reference/flags.md");
-
-  private static final Path COMPATIBILITY =
-      Path.of("../..", "docs", "reference/etcd-compatibility.md");
-
   @Test
   void everyDefaultIsAcceptedByItsOwnFlag() {
     for (Flag flag : Flags.all()) {
@@ -57,13 +51,8 @@ class FlagsTest {
   /** To rewrite the page after a change of the table: -Dholdfast.docs.update=true. */
   @Test
   void thePageInDocsIsTheTable() throws IOException {
-    if (Boolean.getBoolean("holdfast.docs.update")) {
-      Files.writeString(PAGE, FlagHelp.page());
-    }
-    assertEquals(
-        FlagHelp.page(),
-        Files.readString(PAGE),
-        "docs/reference/flags.md is out of step; run this test with -Dholdfast.docs.update=true");
+    new GeneratedPage("flags.md")
+        .check(FlagHelp.page(), Boolean.getBoolean("holdfast.docs.update"));
   }
 
   /** The names are facts: those that the command line of etcd 3.6.14 defines. */
@@ -77,19 +66,7 @@ class FlagsTest {
     for (String name : names) {
       assertTrue(FlagHelp.supportOf(name).isPresent(), "--" + name + " would be unknown");
     }
-    String begin = "<!-- flags: written by FlagsTest, do not edit -->\n\n";
-    String end = "\n<!-- flags: end -->";
-    String page = Files.readString(COMPATIBILITY);
-    int from = page.indexOf(begin) + begin.length();
-    int to = page.indexOf(end);
-    if (Boolean.getBoolean("holdfast.docs.update")) {
-      page = page.substring(0, from) + FlagHelp.comparison(names) + page.substring(to);
-      Files.writeString(COMPATIBILITY, page);
-      to = page.indexOf(end);
-    }
-    assertEquals(
-        FlagHelp.comparison(names),
-        page.substring(from, to),
-        "docs/reference/etcd-compatibility.md is out of step; run this test with -Dholdfast.docs.update=true");
+    GeneratedPage.marked("etcd-compatibility.md", "flags")
+        .check(FlagHelp.comparison(names), Boolean.getBoolean("holdfast.docs.update"));
   }
 }

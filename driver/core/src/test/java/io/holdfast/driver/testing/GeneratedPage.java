@@ -1,4 +1,4 @@
-package io.holdfast.server;
+package io.holdfast.driver.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,6 +19,14 @@ public record GeneratedPage(String name, String part) {
   /** The whole page. */
   public GeneratedPage(String name) {
     this(name, "(?s).*");
+  }
+
+  /** The text between the two comments that name it. */
+  public static GeneratedPage marked(String name, String title) {
+    String before = "<!-- generated: " + title + " -->\n\n";
+    String after = "\n<!-- end: " + title + " -->";
+    return new GeneratedPage(
+        name, "(?s)(?<=" + Pattern.quote(before) + ").*?(?=" + Pattern.quote(after) + ")");
   }
 
   /**
@@ -40,11 +47,6 @@ public record GeneratedPage(String name, String part) {
       assertEquals(
           generated, stored.group(), "docs/reference/" + name + " is stale; run .ci/regenerate");
     }
-  }
-
-  /** Returns the production sources of the server, the driver and the libraries. */
-  public static List<Path> sources() {
-    return SourceFilesTest.SOURCES;
   }
 
   public static String read(Path file) {
