@@ -327,7 +327,7 @@
               <phase>integration-test</phase>
               <configuration>
                 <groups>slow</groups>
-                <excludedGroups>soak,thorough</excludedGroups>
+                <excludedGroups>thorough,${tests.slow.excluded}</excludedGroups>
               </configuration>
             </execution>
             <!-- The quick suite has run a few seeds of each simulation; "mvnw verify" runs the rest.

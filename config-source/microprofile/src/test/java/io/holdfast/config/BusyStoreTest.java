@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A start without cached values waits for a store that is busy, but not for one that is down. */
 @Tag("process")
+@Tag("library-features")
 @Timeout(120)
 class BusyStoreTest extends ApplicationWithStore {
   @BeforeEach

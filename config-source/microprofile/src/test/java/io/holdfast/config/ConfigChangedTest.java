@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the observers of an application are told while a real store changes. */
 @Tag("process")
+@Tag("library-features")
 class ConfigChangedTest extends ApplicationWithStore {
   private final BlockingQueue<ConfigChanged> told = new LinkedBlockingQueue<>();
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** An empty value is no deletion: it hides the default, and most types cannot be made from it. */
 @Tag("process")
+@Tag("library-features")
 class EmptyValueTest extends ContainerWithStore {
   @ApplicationScoped
   static class Readers {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The row for Java SE in the table of runtimes, and what an application knows of its store. */
 @Tag("process")
+@Tag("library-features")
 class EveryWayTest extends ContainerWithStore {
   private static final Path PAGE = Path.of("../..", "docs", "applications/setup.md");
   private static final String START = "start";

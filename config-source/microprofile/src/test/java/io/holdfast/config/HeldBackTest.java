@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A property that needs a restart keeps its value everywhere until then. */
 @Tag("process")
+@Tag("library-features")
 class HeldBackTest extends ContainerWithStore {
   private static final String NAME = "index.directory";
 

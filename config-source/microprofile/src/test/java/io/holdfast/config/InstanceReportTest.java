@@ -16,6 +16,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** What an instance tells the store of itself. */
 @Tag("process")
+@Tag("library-features")
 class InstanceReportTest extends ApplicationWithStore {
   private List<KeyValue> reports() {
     return connection.range(KeyRange.prefix("holdfast/instances/")).keyValues();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which key wins: lists, profiles, and the names of MicroProfile's specifications. */
 @Tag("process")
+@Tag("library-features")
 class LayerRulesTest extends ContainerWithStore {
   private SmallRyeConfig config;
 

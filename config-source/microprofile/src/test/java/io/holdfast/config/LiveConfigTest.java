@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("process")
 @Tag("etcd")
+@Tag("library-features")
 class LiveConfigTest extends ApplicationWithStore {
   @Test
   void valuesFollowTheStore() throws Exception {

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -Dholdfast.seed=N} runs one seed.
  */
 @Tag("process")
+@Tag("library-features")
 class LiveEqualsFilesTest extends ContainerWithStore {
   private static final int SEEDS = 12;
   private static final String PLAIN_KEYS = "plain keys";

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** A config mapping is live wherever it is injected, apart from what startup code has read. */
 @Tag("process")
+@Tag("library-features")
 class LiveMappingTest extends ContainerWithStore {
   enum Mode {
     FAST,

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The log says when stored values have no effect. */
 @Tag("process")
+@Tag("library-features")
 class NoEffectTest extends ContainerWithStore {
   @TempDir private Path directory;
 

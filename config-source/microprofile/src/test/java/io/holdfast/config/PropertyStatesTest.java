@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the server says about each property agrees with what a CDI application gets. */
 @Tag("process")
+@Tag("library-features")
 class PropertyStatesTest extends ContainerWithStore implements StateScenario.Application {
   private int starts;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The source finds its settings and profiles wherever the runtime finds its own. */
 @Tag("process")
+@Tag("library-features")
 class RuntimeSettingsTest extends ContainerWithStore {
   @TempDir private Path directory;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** A key and its value are to an application what the same line in a properties file is. */
 @Tag("process")
+@Tag("library-features")
 class SameAsInAFileTest extends ApplicationWithStore {
   private static final String FILE =
       """

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A start with a local cache and a slow sign-in. */
 @Tag("process")
+@Tag("library-features")
 class SlowSignInTest extends ApplicationWithStore {
   @TempDir Path directory;
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a value that other code has copied, and how the application can overrule it. */
 @Tag("process")
+@Tag("library-features")
 class StartupCodeTest extends ContainerWithStore {
   @ApplicationScoped
   static class Limits {

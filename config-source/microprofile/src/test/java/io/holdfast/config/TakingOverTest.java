@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** How beans take a change over when values are bad, observers slow, or changes close together. */
 @Tag("process")
+@Tag("library-features")
 class TakingOverTest extends ContainerWithStore {
   @ConfigMapping(prefix = "db")
   interface Database {

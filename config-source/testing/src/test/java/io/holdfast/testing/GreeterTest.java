@@ -19,6 +19,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** How somebody tests an application that has its configuration from a store. */
 @Tag("process")
+@Tag("library-features")
 @HoldfastTest
 @WithConfig(name = "greeting", value = "hello")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

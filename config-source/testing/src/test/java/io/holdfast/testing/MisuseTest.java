@@ -12,6 +12,7 @@ import org.junit.platform.testkit.engine.Event;
 
 /** What somebody reads whose test cannot work. */
 @Tag("process")
+@Tag("library-features")
 class MisuseTest {
   @WithConfig(name = "greeting", value = "hello")
   static class WithoutStore {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random conditions on random keys find what the same conditions find in Java. */
 @Tag("process")
+@Tag("driver-features")
 class RealConditionsTest {
   private static final int KEYS = 200;
   private static final int QUERIES = 300;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Libraries that applications put on top of JDBC. */
 @Tag("process")
+@Tag("driver-features")
 class RealLibrariesTest {
   private static final int KEYS = 200;
   private static RealStore server;

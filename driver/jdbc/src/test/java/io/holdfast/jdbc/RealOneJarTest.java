@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The one jar for database tools; the build says where it is, once it is packed. */
 @Tag("process")
+@Tag("driver-features")
 class RealOneJarTest {
   private final Path jar = Path.of(System.getProperty("holdfast.jdbc.jar", "not packed"));
   @TempDir private Path classes;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The snippets of the manual. */
 @Tag("process")
+@Tag("driver-features")
 class RealQueryExamplesTest {
   @Test
   void theReportPrintsWhatIsThere() throws SQLException {

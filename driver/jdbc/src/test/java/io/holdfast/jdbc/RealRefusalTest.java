@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nothing but the store's tables can be reached, and nothing can be written. */
 @Tag("process")
+@Tag("driver-features")
 class RealRefusalTest {
   private static RealStore store;
   @TempDir private Path folder;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The contract, with the ConfigSource, and the ways to read that only it has. */
 @Tag("process")
+@Tag("driver-features")
 class CdiChangesIT extends ChangeContract<CdiShop> {
   @Override
   CdiShop start() {

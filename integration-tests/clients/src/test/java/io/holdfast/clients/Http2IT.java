@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** HTTP clients that offer HTTP/2, on one member with TLS. The last steps fill and stop it. */
 @Tag("client")
+@Tag("member-features")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Execution(ExecutionMode.SAME_THREAD)
 class Http2IT {

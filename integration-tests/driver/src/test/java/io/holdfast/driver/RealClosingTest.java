@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whoever hears that the connection has closed can send nothing over it any more. */
 @Tag("process")
+@Tag("driver-features")
 class RealClosingTest {
   /** So many that the first is told while the others are still being closed. */
   private static final int WATCHES = 200;

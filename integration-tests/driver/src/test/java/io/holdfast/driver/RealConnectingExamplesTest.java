@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the manual shows of connecting. */
 @Tag("process")
+@Tag("driver-features")
 class RealConnectingExamplesTest {
   @Test
   void severalMembers() {

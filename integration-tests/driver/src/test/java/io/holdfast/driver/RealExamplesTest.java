@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * with the page.
  */
 @Tag("process")
+@Tag("driver-features")
 class RealExamplesTest {
   private static RealStore process;
   private Connection store;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Every stage that the driver gives away fails with what went wrong, and with no wrapping. */
 @Tag("process")
+@Tag("driver-features")
 class RealStagesTest {
   private static final Duration TTL = Duration.ofSeconds(20);
 

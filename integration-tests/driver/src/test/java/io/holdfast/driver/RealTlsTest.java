@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Encrypted connections, with certificates made for the occasion by the JDK's own keytool. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealTlsTest {
   private static final String PASSWORD = "changeit";
   @TempDir static Path directory;

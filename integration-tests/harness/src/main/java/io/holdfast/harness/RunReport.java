@@ -32,7 +32,7 @@ public final class RunReport {
   /**
    * The sampling interval. A member or application lives longer than this; many commands do not.
    */
-  private static final long SAMPLE_MILLIS = 500;
+  private static final long SAMPLE_MILLIS = 1_000;
 
   private static final int SLOWEST = 25;
   private static final int HEADER_BYTES = 2_000;

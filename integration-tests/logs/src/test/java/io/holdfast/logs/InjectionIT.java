@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the packaged jars on Weld, with the lines and the user of {@code application create}. */
 @Tag("process")
+@Tag("library-features")
 class InjectionIT {
   @TempDir Path directory;
 

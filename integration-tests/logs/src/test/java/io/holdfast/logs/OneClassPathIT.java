@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code application create}. The driver's classes are then in two jars, so both orders are tried.
  */
 @Tag("process")
+@Tag("driver-features")
 class OneClassPathIT {
   private static final String EVERYTHING =
       "configured ahoy, queried ahoy by KEY, caught org.h2.jdbc.JdbcSQLSyntaxErrorException,"

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +64,11 @@ class TestTagsTest {
           "journey",
           "console",
           "overload",
-          "member-operations");
+          "member-operations",
+          "member-features",
+          "driver-features",
+          "library-features");
+  private static final Set<String> FOR_SLOW_UNIT_TESTS = Set.of("command-features");
   private static final Set<String> FOR_SIMULATIONS = Set.of("thorough", "once");
 
   @Test
@@ -97,6 +102,7 @@ class TestTagsTest {
     "a/OneIT.java, process, '', needs the Failsafe plugin in its module",
     "a/OneTest.java, unit slow, '', needs the execution slow in its module",
     "a/OneTest.java, unit wine, '', 'has the tag wine, which is only for process and client tests'",
+    "a/OneTest.java, unit command-features, '', 'has the tag command-features, which is only for slow unit tests'",
     "a/OneTest.java, unit once, '', 'has the tag once, which is only for simulations'",
     "a/OneTest.java, simulation thorough, '', needs the execution every-seed in its module",
     "a/OneTest.java, simulation thorough once, <id>every-seed</id>, has both the tags thorough and once",
@@ -120,9 +126,12 @@ class TestTagsTest {
         problems.add("needs the execution " + tag + " in its module");
       } else if (FOR_PROCESSES.contains(tag) && !process) {
         problems.add("has the tag " + tag + ", which is only for process and client tests");
+      } else if (FOR_SLOW_UNIT_TESTS.contains(tag) && !tags.contains("slow")) {
+        problems.add("has the tag " + tag + ", which is only for slow unit tests");
       } else if (FOR_SIMULATIONS.contains(tag) && !tags.contains("simulation")) {
         problems.add("has the tag " + tag + ", which is only for simulations");
-      } else if (List.of(KINDS, WITH_OWN_EXECUTION, FOR_PROCESSES, FOR_SIMULATIONS).stream()
+      } else if (Stream.of(
+              KINDS, WITH_OWN_EXECUTION, FOR_PROCESSES, FOR_SLOW_UNIT_TESTS, FOR_SIMULATIONS)
           .noneMatch(known -> known.contains(tag))) {
         problems.add("has the unknown tag " + tag);
       }

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application gets from the store's URL and its own name, in a JVM that runs no test. */
 @Tag("process")
+@Tag("library-features")
 class DefaultsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String DEPLOYED = "shop";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An application whose member has as many connections as its heap allows. */
 @Tag("process")
+@Tag("library-features")
 class FullMemberIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String KEY = "config/shop/mode";

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The security guides, with mTLS and two real applications that have only their instance roles. */
 @Tag("process")
+@Tag("library-features")
 class SecuredApplicationsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String PAGE = "operate/access.md";

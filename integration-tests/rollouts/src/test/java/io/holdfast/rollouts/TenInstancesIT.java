@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * leader is killed, so that no step depends on the speed of the machine.
  */
 @Tag("process")
+@Tag("library-features")
 class TenInstancesIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Plan PLAN = new Plan("1,50%,100%", Duration.ofMillis(500), PATIENCE);

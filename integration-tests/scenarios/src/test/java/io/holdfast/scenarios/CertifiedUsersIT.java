@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Users whom a client's certificate names: one session of etcdctl, with each of both stores. */
 @Tag("process")
+@Tag("member-features")
 @Timeout(600)
 class CertifiedUsersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

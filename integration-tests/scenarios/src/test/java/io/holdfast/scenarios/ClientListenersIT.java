@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged server's listener for clients, within the limits that its flags set. */
 @Tag("process")
+@Tag("member-features")
 @Timeout(180)
 class ClientListenersIT {
   private static final int SETTINGS = 4;

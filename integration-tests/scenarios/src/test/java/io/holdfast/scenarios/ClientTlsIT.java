@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** TLS on the client port, as etcdctl, curl and openssl see it, beside a real etcd. */
 @Tag("process")
+@Tag("member-features")
 @Order(3)
 @Timeout(300)
 class ClientTlsIT {

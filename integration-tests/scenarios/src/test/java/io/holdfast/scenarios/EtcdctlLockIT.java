@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * on the latter.
  */
 @Tag("process")
+@Tag("member-features")
 class EtcdctlLockIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * third is made a voter at the end and holds what the others hold.
  */
 @Tag("process")
+@Tag("member-features")
 @Isolated("latencies are measured")
 class LearnerJoinIT {
   private static final int KEYS = Integer.getInteger("holdfast.learner.keys", 25_000);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members that protect what they say to each other. */
 @Tag("process")
+@Tag("member-features")
 @Order(2)
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

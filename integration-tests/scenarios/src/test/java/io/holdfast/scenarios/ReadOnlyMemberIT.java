@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A read-only member, added as the manual says, before real clients that have to sign in. */
 @Tag("process")
+@Tag("member-features")
 class ReadOnlyMemberIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String ROOT = "--user=root:secret";

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Signed tokens of the packaged server beside those of a real etcd with the same keys. */
 @Tag("process")
+@Tag("member-features")
 @Timeout(300)
 class SignedTokensIT {
   private static final Pattern ERROR = Pattern.compile("\"error\":\"((?:[^\"\\\\]|\\\\.)*)\"");

@@ -65,6 +65,7 @@ import picocli.CommandLine;
  * <p>{@code -Dholdfast.seed=N} runs one seed, and {@code -Dholdfast.properties.seeds=N} that many.
  */
 @Tag("process")
+@Tag("library-features")
 class SamePropertiesIT {
   private static final int SEEDS = Integer.getInteger("holdfast.properties.seeds", 3);
   private static final List<List<String>> PROFILES =

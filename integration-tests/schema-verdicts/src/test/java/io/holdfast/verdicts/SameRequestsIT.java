@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 
 /** What an instance sends to the store, as a proxy between the two sees it. */
 @Tag("process")
+@Tag("library-features")
 class SameRequestsIT {
   /** Up to where a key has the ID of a lease or an instance. */
   private static final Pattern KEYS =

@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dholdfast.seed=N} runs one seed, and {@code -Dholdfast.verdict.seeds=N} that many.
  */
 @Tag("process")
+@Tag("library-features")
 class SameVerdictIT {
   private static final int SEEDS = Integer.getInteger("holdfast.verdict.seeds", 15);
   private static final int WRITES = 30;

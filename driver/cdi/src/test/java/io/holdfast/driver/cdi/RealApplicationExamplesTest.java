@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The examples of the manual. */
 @Tag("process")
+@Tag("driver-features")
 class RealApplicationExamplesTest {
   /** An application's bean. */
   @Singleton

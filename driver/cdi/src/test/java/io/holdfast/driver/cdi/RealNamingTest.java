@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Connections as servers bind them in JNDI, and a real store. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealNamingTest {
   private static RealStore store;
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Results of any size are read in little memory. */
 @Tag("process")
+@Tag("driver-features")
 class MemoryTest {
   @Test
   void aMillionKeysFitInto64Megabytes() throws IOException, InterruptedException {

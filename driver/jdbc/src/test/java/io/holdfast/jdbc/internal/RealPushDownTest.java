@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 /** How much of a store a query reads. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealPushDownTest {
   private static final int KEYS = 3000;
   private static final int VALUE_LENGTH = 100;

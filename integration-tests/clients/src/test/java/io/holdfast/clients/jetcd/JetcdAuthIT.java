@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Auth client of etcd's own Java client, unmodified, against three members. */
 @Tag("client")
+@Tag("member-features")
 @Timeout(180)
 class JetcdAuthIT {
   private static final long SECONDS_MAX = 60;

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Lock and Election clients of etcd's own Java client, unmodified, against three members. */
 @Tag("client")
+@Tag("member-features")
 class JetcdLockIT {
   private static final long SECONDS_MAX = 60;
 

@@ -28,6 +28,7 @@ import org.testng.xml.XmlTest;
  * results can be counted.
  */
 @Tag("process")
+@Tag("library-features")
 class ConfigTckIT {
   /** Of version 3.1. */
   private static final int TESTS = 378;

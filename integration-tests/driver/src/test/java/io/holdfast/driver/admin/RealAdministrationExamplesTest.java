@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The examples of the manual, on a real member. */
 @Tag("process")
+@Tag("driver-features")
 class RealAdministrationExamplesTest {
   /** A busy machine is no reason to fail. */
   private static final String PATIENTLY = "?requestTimeout=60s&connectTimeout=30s";

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Leases of whoever holds them, on a real member. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealLeasesTest {
   /** A busy machine is no reason to fail. */
   private static final String PATIENTLY = "?requestTimeout=60s&connectTimeout=30s";

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What concerns one member, on a real one. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealMaintenanceTest {
   /** A busy machine is no reason to fail. */
   private static final String PATIENTLY = "?requestTimeout=60s&connectTimeout=30s";

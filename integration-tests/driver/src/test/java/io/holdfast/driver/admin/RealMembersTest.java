@@ -24,6 +24,7 @@ import org.junit.jupiter.api.function.Executable;
 /** Changes of a real cluster. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 @Timeout(300)
 class RealMembersTest {
   /** A busy machine is no reason to fail. */

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.function.Executable;
 /** Users and roles, on a real member. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealUsersTest {
   /** A busy machine is no reason to fail. */
   private static final String PATIENTLY = "?requestTimeout=60s&connectTimeout=30s";

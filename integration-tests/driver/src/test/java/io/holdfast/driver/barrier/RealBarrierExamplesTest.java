@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** The manual's examples of barriers. */
 @Tag("process")
+@Tag("driver-features")
 class RealBarrierExamplesTest {
   private static RealStore store;
   private static Connection connection;

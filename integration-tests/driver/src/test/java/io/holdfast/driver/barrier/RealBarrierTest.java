@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Barriers among threads that stand for processes, on a real store. */
 @Tag("process")
+@Tag("driver-features")
 class RealBarrierTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final Duration SHORT = Duration.ofMillis(200);

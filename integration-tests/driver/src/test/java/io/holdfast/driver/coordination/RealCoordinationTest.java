@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The recipes of an application, as CDI and Spring inject them. */
 @Tag("process")
+@Tag("driver-features")
 @Timeout(180)
 class RealCoordinationTest {
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What locks, elections and service lists have to withstand in a long-running application. */
 @Tag("process")
+@Tag("driver-features")
 @Timeout(180)
 class RealRecipesTest {
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** A map in memory that follows a real store, which is killed, compacted and replaced. */
 @Tag("process")
+@Tag("driver-features")
 class RealCachedMapTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

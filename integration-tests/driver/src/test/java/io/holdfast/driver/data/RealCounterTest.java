@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Counters and sequences on a real store, some of whose answers are lost. */
 @Tag("process")
+@Tag("driver-features")
 class RealCounterTest {
   private static RealStore store;
   private Connection connection;

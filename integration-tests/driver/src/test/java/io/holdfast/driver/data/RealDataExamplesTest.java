@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** The examples of the manual, as they stand there. */
 @Tag("process")
+@Tag("driver-features")
 class RealDataExamplesTest {
   /** What the examples keep. */
   public record Product(String name, long cents) {}

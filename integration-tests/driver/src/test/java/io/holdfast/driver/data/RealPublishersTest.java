@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** Publishers over a real store, held to the rules of Reactive Streams. */
 @Tag("process")
+@Tag("driver-features")
 class RealPublishersTest {
   private static final int KEYS = 1700;
 

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A queue on a real store, with several takers, lost answers and leases that end. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealQueueTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** A typed map over a real store. */
 @Tag("process")
+@Tag("driver-features")
 class RealStoreMapTest {
   private static RealStore store;
   private Connection connection;

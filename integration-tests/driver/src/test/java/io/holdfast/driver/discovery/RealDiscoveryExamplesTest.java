@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The manual's examples of service discovery. */
 @Tag("process")
+@Tag("driver-features")
 class RealDiscoveryExamplesTest {
   private static RealStore store;
   private static Connection connection;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Registrations and lists while the store is away, and after it lost everything. */
 @Tag("process")
+@Tag("driver-features")
 class RealDiscoveryOutageTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final ServiceInstance ONE = ServiceInstance.of("one", "10.0.0.1", 8080);

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 /** Registrations and the lists that show them, on a real store. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealDiscoveryTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final ServiceInstance ONE =

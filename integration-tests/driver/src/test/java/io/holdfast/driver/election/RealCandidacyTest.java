@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Candidates that stand for election again and again, on a real store. */
 @Tag("process")
+@Tag("driver-features")
 class RealCandidacyTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static RealStore store;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The manual's examples of elections. */
 @Tag("process")
+@Tag("driver-features")
 class RealElectionExamplesTest {
   private static RealStore store;
   private static Connection connection;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 /** Campaigns, terms and observers of one election on a real store. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealElectionTest {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static RealStore store;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** {@code etcdctl elect} and this driver in one election. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealEtcdctlElectTest {
   @Test
   void bothWaitForEachOther() throws Exception {

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Users, against a real member with authentication on. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealAuthTest {
   @Test
   void authenticatesWithATokenThatIsRenewed() {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Batches pass through real followers to a real leader. */
 @Tag("process")
+@Tag("driver-features")
 @Timeout(180)
 class RealBatchedRenewalsTest {
   @Test

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** A store whose members change their parts: applications notice nothing of it. */
 @Tag("process")
+@Tag("driver-features")
 class RealChangingClusterTest {
   private static final int MOVES = 5;
   private static final int WRITERS = 4;

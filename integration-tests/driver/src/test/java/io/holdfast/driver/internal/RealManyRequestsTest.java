@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** A connection is good for any number of requests, though its transport is not, on an etcd. */
 @Tag("process")
+@Tag("driver-features")
 class RealManyRequestsTest {
   private static final int THREADS = 4;
   private static final int WRITES = 8_000;

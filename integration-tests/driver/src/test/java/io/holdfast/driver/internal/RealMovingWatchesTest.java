@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Watches follow the failover policy. Two relays to one store stand for two members. */
 @Tag("process")
+@Tag("driver-features")
 @Timeout(120)
 class RealMovingWatchesTest {
   private static RealStore store;

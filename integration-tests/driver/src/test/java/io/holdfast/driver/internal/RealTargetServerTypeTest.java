@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /** The leader of a real store is found, and its successor. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealTargetServerTypeTest {
   @Test
   void findsTheLeaderAndItsSuccessor() throws Exception {

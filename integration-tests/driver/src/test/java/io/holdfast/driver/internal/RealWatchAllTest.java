@@ -44,6 +44,7 @@ import org.junit.jupiter.api.TestInfo;
 /** Several ranges watched as one, on a real server and in a namespace. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class RealWatchAllTest {
   private static final List<String> PREFIXES = List.of("g/", "a/", "c/", "e/");
   private static final List<KeyRange> RANGES = PREFIXES.stream().map(KeyRange::prefix).toList();

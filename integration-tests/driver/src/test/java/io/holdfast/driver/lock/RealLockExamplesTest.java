@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The examples of the manual. */
 @Tag("process")
+@Tag("driver-features")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class RealLockExamplesTest {
   private static RealStore store;

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Timeout;
 /** Who holds a lock, who waits for it, and how both end. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class RealLockTest {
   private static final long PATIENCE = RealLine.PATIENCE_SECONDS;

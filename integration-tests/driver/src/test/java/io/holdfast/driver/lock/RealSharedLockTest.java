@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Readers and writers, and semaphores. */
 @Tag("process")
+@Tag("driver-features")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class RealSharedLockTest {
   private static RealStore store;

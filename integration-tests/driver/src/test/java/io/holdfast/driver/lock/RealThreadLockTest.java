@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Locks for code that knows those of the JDK. */
 @Tag("process")
+@Tag("driver-features")
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 @SuppressWarnings("LockNotBeforeTry") // Who unlocks, and how often, is what is tested.
 class RealThreadLockTest {

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The system property {@code holdfast.driver.packed} names the jar; the build sets it.
  */
 @Tag("process")
+@Tag("driver-features")
 class PackedJarTest {
   private static final String OWN = "io/holdfast/driver/";
   private static final String PASSWORD = "changeit";

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** What the other tests rely on when they borrow a store. */
 @Tag("process")
 @Tag("etcd")
+@Tag("driver-features")
 class BorrowedStoreIT {
   @Test
   void theNextTestGetsTheSameMemberWithoutKeysOrLeases() {

@@ -46,6 +46,7 @@ class EverydayIT {
   }
 
   @TestFactory
+  @Tag("member-features")
   Stream<DynamicTest> limits() {
     return situations("limits");
   }
@@ -65,6 +66,7 @@ class EverydayIT {
   }
 
   @TestFactory
+  @Tag("member-features")
   Stream<DynamicTest> rights() {
     return situations("rights");
   }
@@ -82,6 +84,7 @@ class EverydayIT {
   }
 
   @TestFactory
+  @Tag("member-features")
   Stream<DynamicTest> stops() {
     return situations("stops");
   }

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * prints what clients of etcd receive.
  */
 @Tag("process")
+@Tag("member-features")
 class LongCallsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String STOPPED =

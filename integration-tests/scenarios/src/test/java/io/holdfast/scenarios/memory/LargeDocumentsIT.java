@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Documents that are small in the store, and larger than the heap once they are parsed. */
 @Tag("process")
+@Tag("member-features")
 class LargeDocumentsIT {
   private static final int DOCUMENTS = 15;
   private static final int LINES = 90_000;

@@ -20,6 +20,7 @@ import org.springframework.core.env.Environment;
 
 /** Spring's own Config Server client reads from the store. */
 @Tag("process")
+@Tag("library-features")
 class CloudConfigClientIT extends WithStore {
   private static final String ALLOW = "spring.cloud.config.headers.holdfast-allow-expressions";
 

@@ -46,6 +46,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 @Tag("process")
 @Tag("contract")
+@Tag("library-features")
 class SpringVerdictIT {
   private static final String LAYER = "config/shop/";
   private static final Map<String, String> REQUIRED =

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The client jar lacks nothing, even for rare errors. ReleasesIT runs the commands from it. */
 @Tag("process")
+@Tag("member-features")
 class ClientJarIT {
   /** jdeps does not follow annotations to subcommands, nor service files. */
   private static final Pattern ROOTS =

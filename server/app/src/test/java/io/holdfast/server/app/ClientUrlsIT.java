@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Where the packaged program serves which clients, by its flags. */
 @Tag("process")
+@Tag("member-features")
 @ExtendWith(PackagedServer.ClassCache.class)
 @Timeout(180)
 class ClientUrlsIT {

@@ -19,6 +19,7 @@ import picocli.CommandLine;
 
 @Tag("unit")
 @Tag("slow")
+@Tag("command-features")
 class CommandLineRunnerTest {
   private static final CommandLine WITH_EVERY_COMMAND = CommandLineRunner.commandLine();
 

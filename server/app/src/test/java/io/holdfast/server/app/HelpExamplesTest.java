@@ -18,6 +18,7 @@ import picocli.CommandLine;
 /** The help of every command has an example, and every example parses. None is executed. */
 @Tag("unit")
 @Tag("slow")
+@Tag("command-features")
 class HelpExamplesTest {
   /** A call of the program on an indented line, up to a comment or a shell operator. */
   private static final Pattern EXAMPLE =

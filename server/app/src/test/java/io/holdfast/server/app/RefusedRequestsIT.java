@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The framework under the HTTP side has answers of its own; clients get ours. */
 @Tag("process")
+@Tag("member-features")
 @ExtendWith(PackagedServer.ClassCache.class)
 @Timeout(180)
 class RefusedRequestsIT {

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Stale and lost folders of a cluster whose two members run in this JVM, and never restart. */
 @Tag("unit")
 @Tag("slow")
+@Tag("command-features")
 @Isolated("the commands print to System.out")
 @DisabledOnOs(OS.WINDOWS)
 @Timeout(600)

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts, questions and ends the packaged program, as an operator would. */
 @Tag("process")
+@Tag("member-features")
 @ExtendWith(PackagedServer.ClassCache.class)
 class ServerStartIT {
   private static final String PUT = "{\"key\":\"Z3JlZXRpbmc=\",\"value\":\"aGVsbG8=\"}";

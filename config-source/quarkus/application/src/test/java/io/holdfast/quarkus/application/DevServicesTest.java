@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** An application that names no store has one in its tests. */
 @Tag("process")
+@Tag("library-features")
 @QuarkusTest
 class DevServicesTest {
   @Inject Greeter greeter;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** A test that names a store itself gets that one. */
 @Tag("process")
+@Tag("library-features")
 @QuarkusTest
 @TestProfile(NamedStoreTest.Settings.class)
 class NamedStoreTest {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A test whose profile names a store gets that one, and not that of Dev Services. */
 @Tag("process")
+@Tag("library-features")
 @QuarkusTest
 @TestProfile(StoreOfProfileTest.Settings.class)
 class StoreOfProfileTest {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Applications without Micrometer and OpenTelemetry, or with a part of them, at a real store. */
 @Tag("process")
+@Tag("driver-features")
 class RealAbsentLibrariesTest {
   private static RealStore store;
 

@@ -52,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What can be seen of requests, watches and leases at a real store. */
 @Tag("process")
+@Tag("driver-features")
 class RealObservationTest {
   /** A busy machine is no reason to fail. */
   private static final String PATIENTLY = "?requestTimeout=60s&connectTimeout=30s";

@@ -54,6 +54,7 @@ import org.slf4j.LoggerFactory;
 
 /** ShedLock's own provider tests, and failures of the store. */
 @Tag("process")
+@Tag("library-features")
 class ShedLockIT extends AbstractExtensibleLockProviderIntegrationTest {
   private static Cluster cluster;
   private static Connection store;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 /** A created application refuses other profiles, and a known one refuses invalid documents. */
 @Tag("unit")
 @Tag("slow")
+@Tag("command-features")
 @Timeout(300)
 class DeclaredProfilesTest extends GitOpsFixture {
   private static final String REFUSED = "shop has no profile prdo, only dev, prod";

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("unit")
 @Tag("slow")
+@Tag("command-features")
 class PlanAgreesWithApplyTest extends GitOpsFixture {
   private static final String SHARED = "application";
   private static final int FIRST_LARGE_SEED = 7;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** The plan names what the store would refuse, and apply then writes nothing. */
 @Tag("unit")
 @Tag("slow")
+@Tag("command-features")
 @Timeout(300)
 class PlanRefusalsTest extends GitOpsFixture {
   @Test

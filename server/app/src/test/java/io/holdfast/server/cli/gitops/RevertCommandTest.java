@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 /** What the command line says about the undo of a change that had no restarts of its own. */
 @Tag("unit")
 @Tag("slow")
+@Tag("command-features")
 @Timeout(120)
 class RevertCommandTest extends GitOpsFixture {
   private Reports publish(String application) {

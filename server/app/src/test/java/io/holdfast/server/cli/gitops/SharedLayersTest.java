@@ -67,6 +67,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("unit")
 @Tag("slow")
+@Tag("command-features")
 @Timeout(300)
 class SharedLayersTest extends GitOpsFixture {
   private static final AtomicInteger NUMBERS = new AtomicInteger();

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("simulation")
 @Tag("slow")
+@Tag("once")
 class ErrorSimulationTest {
   private static final long FIRST_SEED = Long.getLong("holdfast.seed", 1);
   private static final int ROLLOUTS = Integer.getInteger("holdfast.rollouts", 1000);
