@@ -33,6 +33,8 @@ import io.holdfast.api.holdfastpb.SchemaCheckRequest;
 import io.holdfast.api.holdfastpb.SchemaCheckResponse;
 import io.holdfast.api.holdfastpb.SchemasGrpc;
 import io.holdfast.api.mvccpb.KeyValue;
+import io.holdfast.driver.Connection;
+import io.holdfast.driver.Drivers;
 import io.holdfast.driver.testing.FreePort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,6 +66,8 @@ final class FakeStore implements AutoCloseable {
 
   /** The header of the call that is being handled; empty without one. */
   static final Context.Key<String> RENEWAL_DELAY = Context.key("delay");
+
+  private static boolean warm;
 
   final int port;
   private final AtomicInteger nextLease = new AtomicInteger(7);
@@ -106,9 +110,33 @@ final class FakeStore implements AutoCloseable {
   }
 
   static FakeStore start() throws IOException {
+    warmUp();
+    return listening();
+  }
+
+  private static FakeStore listening() throws IOException {
     FakeStore store = new FakeStore(FreePort.next());
     store.restart();
     return store;
+  }
+
+  /**
+   * A JVM's first request loads the transport. On a busy machine, that takes longer than the short
+   * timeouts of the tests.
+   */
+  private static synchronized void warmUp() throws IOException {
+    if (warm) {
+      return;
+    }
+    FakeStore store = listening();
+    try (Connection connection =
+        Drivers.connect("etcd://" + store.endpoint() + "?requestTimeout=60s")) {
+      connection.get("a");
+      connection.put("a", "");
+    } finally {
+      store.server.shutdownNow();
+    }
+    warm = true;
   }
 
   String endpoint() {
