@@ -56,7 +56,6 @@ import org.yaml.snakeyaml.Yaml;
 
 /** What an application could not apply: in events, the log, the health check and the report. */
 @Tag("process")
-@Tag("library-features")
 class OutcomeTest extends ContainerWithStore {
   @ConfigMapping(prefix = "server")
   interface Server {

@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** How an application keeps its schema in the store. */
 @Tag("process")
 @Tag("etcd")
-@Tag("library-features")
 class PublishSchemaTest extends ContainerWithStore {
   private static final String SCHEMAS = "holdfast/schemas/config/demo/@application/";
   private static final String RUNNING = "holdfast/schemas/config/demo/@running/";

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 
 /** Keys that hold a whole file. */
 @Tag("process")
-@Tag("library-features")
 class StoredDocumentTest extends ApplicationWithStore {
   @Test
   void whereEntriesStandAndWhatWins() {

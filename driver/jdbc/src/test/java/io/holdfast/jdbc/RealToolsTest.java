@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Test;
 
 /** What database tools ask for, in the way in which they ask. */
 @Tag("process")
-@Tag("driver-features")
 class RealToolsTest {
   private static final int KEYS = 100;
   private static RealStore server;

@@ -33,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application gets from the store's URL and its own name, in a JVM that runs no test. */
 @Tag("process")
-@Tag("library-features")
 class DefaultsIT {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String DEPLOYED = "shop";
@@ -83,6 +82,7 @@ class DefaultsIT {
   }
 
   @Test
+  @Tag("library-features")
   void twoLinesGiveASchemaAReportAndTheMembers() throws IOException {
     startStore(Flavor.HOLDFAST);
     try (ShopProcess shop = start(DEPLOYED, TWO_LINES + "holdfast.config.saved-values=saved")) {
@@ -95,6 +95,7 @@ class DefaultsIT {
   }
 
   @Test
+  @Tag("library-features")
   void aSourceForAnotherApplicationOnlyReads() throws IOException {
     startStore(Flavor.HOLDFAST);
     String further = "holdfast.config.more=team\nholdfast.config.more.team.application=billing";
@@ -129,6 +130,7 @@ class DefaultsIT {
   }
 
   @Test
+  @Tag("library-features")
   void nothingIsWrittenToEtcd() throws IOException {
     assumeTrue(Programs.available("etcd"), "needs etcd");
     startStore(Flavor.ETCD);
@@ -153,6 +155,7 @@ class DefaultsIT {
   }
 
   @Test
+  @Tag("library-features")
   void missingPermissionsCostOneLine() throws IOException, InterruptedException {
     startStore(Flavor.HOLDFAST);
     Administration admin = Administration.of(store);
@@ -174,6 +177,7 @@ class DefaultsIT {
   }
 
   @ParameterizedTest
+  @Tag("library-features")
   @ValueSource(strings = {"", "holdfast.config.driver.user=shop"})
   void aGuessAtDevModeNeverStartsWithoutTheValues(String further) throws IOException {
     String lines =
@@ -187,6 +191,7 @@ class DefaultsIT {
   }
 
   @ParameterizedTest
+  @Tag("library-features")
   @ValueSource(strings = {"production", ""})
   void aProfileWithoutAUrlFailsTheStart(String profile) throws IOException {
     String lines = RELEASED_LINES + "mode=packaged\nmp.config.profile=" + profile + "\n";

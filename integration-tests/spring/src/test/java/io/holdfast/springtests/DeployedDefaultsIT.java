@@ -27,7 +27,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** What an application gets from the store's URL and its own name, in a JVM that runs no test. */
 @Tag("process")
-@Tag("library-features")
 class DeployedDefaultsIT extends WithStore {
   /** The output of {@code application create} in the release 88b57932, without credentials. */
   private static final String RELEASED_LINES =

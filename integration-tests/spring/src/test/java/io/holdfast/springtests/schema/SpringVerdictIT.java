@@ -46,7 +46,6 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 @Tag("process")
 @Tag("contract")
-@Tag("library-features")
 class SpringVerdictIT {
   private static final String LAYER = "config/shop/";
   private static final Map<String, String> REQUIRED =

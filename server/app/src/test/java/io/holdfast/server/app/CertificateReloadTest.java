@@ -32,7 +32,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Which changes of its TLS files a running member takes, and what {@code doctor} says of them. */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Isolated("init prints to System.out")
 class CertificateReloadTest {
   private static final String HOST = "127.0.0.1";

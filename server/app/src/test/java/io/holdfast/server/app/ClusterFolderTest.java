@@ -43,7 +43,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The folder of a stopped cluster. SecuredClusterIT has the commands that need a running one. */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Isolated("the commands print to System.out")
 @Timeout(300)
 class ClusterFolderTest {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** What leaves the folder of a stopped cluster: through {@code install-member}, or through Git. */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Isolated("the commands print to System.out")
 @DisabledOnOs(OS.WINDOWS)
 @Timeout(300)

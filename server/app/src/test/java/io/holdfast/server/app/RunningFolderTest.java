@@ -38,7 +38,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Stale and lost folders of a cluster whose two members run in this JVM, and never restart. */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Isolated("the commands print to System.out")
 @DisabledOnOs(OS.WINDOWS)
 @Timeout(600)
@@ -171,6 +170,7 @@ class RunningFolderTest {
   }
 
   @Test
+  @Tag("command-features")
   void aCopyFromTheMiddleOfARotationChangesNothing() throws Exception {
     start();
     rotate("trust", "issue");
@@ -190,6 +190,7 @@ class RunningFolderTest {
   }
 
   @Test
+  @Tag("command-features")
   void aRebuildFromTheMiddleOfARotationTrustsNoRetiredCa() throws Exception {
     start();
     rotate("trust", "issue");
@@ -212,6 +213,7 @@ class RunningFolderTest {
   }
 
   @Test
+  @Tag("command-features")
   void aFolderWithOtherCasIsToldToUseTheLatestCopy() throws Exception {
     start();
     folders.holdfast(0, "stale", "init a=127.0.0.1:25490 b=127.0.0.1:25493");
@@ -241,6 +243,7 @@ class RunningFolderTest {
   }
 
   @Test
+  @Tag("command-features")
   void aLostFolderIsRebuilt() throws Exception {
     start();
     cluster(0, "cluster", "cluster rotate-key");
@@ -289,6 +292,7 @@ class RunningFolderTest {
   }
 
   @Test
+  @Tag("command-features")
   void anOutdatedFolderKeepsItsCasOnlyIfTheyAreTheNewest() throws Exception {
     start();
     folders.sh(0, "cp -Rp cluster backup");
@@ -310,6 +314,7 @@ class RunningFolderTest {
   }
 
   @Test
+  @Tag("command-features")
   void doctorFindsWhatOnlyARunningClusterShows() throws Exception {
     folders.makeReleased("cluster");
     start();

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.condition.OS;
  */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Timeout(300)
 class ApplicationLifeTest extends GitOpsFixture {
   @BeforeAll

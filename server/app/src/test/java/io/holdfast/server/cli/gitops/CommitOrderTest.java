@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Timeout;
 /** The pipeline of an older commit does not undo that of a newer one. */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Timeout(120)
 class CommitOrderTest extends GitOpsFixture {
   private static final String OLDER = "is older than";

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Timeout;
 /** Runs plan, apply and pull against one secured member; each test has a prefix of its own. */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Timeout(120)
 class GitOpsTest extends GitOpsFixture {
   private static final String SPRING =

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 /** The commands that write one property or key, and what they say about the result. */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Timeout(120)
 class PropertyCommandsTest extends ShopFixture {
   private static final String APPLIED = "'others':'applied'";

@@ -67,7 +67,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Timeout(300)
 class SharedLayersTest extends GitOpsFixture {
   private static final AtomicInteger NUMBERS = new AtomicInteger();

@@ -47,7 +47,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Webhooks of one member. Every value contains "hunter". */
 @Tag("unit")
 @Tag("slow")
-@Tag("command-features")
 @Timeout(300)
 class WebhookTest extends GitOpsFixture {
   private ScriptedReceiver receiver;
