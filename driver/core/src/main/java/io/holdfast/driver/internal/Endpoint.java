@@ -73,6 +73,10 @@ final class Endpoint {
     return name;
   }
 
+  DriverThreads threads() {
+    return threads;
+  }
+
   HostAndPort address() {
     return address;
   }

@@ -19,6 +19,7 @@ import io.holdfast.driver.internal.settings.MemberRole;
 import io.holdfast.driver.internal.settings.Settings;
 import io.holdfast.driver.internal.settings.SrvLookup;
 import io.holdfast.driver.internal.settings.TargetServerType;
+import io.holdfast.driver.internal.thread.DriverThreads;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -284,16 +285,17 @@ final class MemberDiscovery {
       long timeoutNanos) {
     Metadata headers = new Metadata();
     token.ifPresent(text -> headers.put(Caller.TOKEN, text));
-    Answer<A> answer = new Answer<>();
-    ClientCall<Q, A> call =
-        endpoint
-            .channel()
-            .newCall(
-                method, CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS));
-    call.start(answer, headers);
-    call.request(2);
-    call.sendMessage(request);
-    call.halfClose();
+    Answer<A> answer = new Answer<>(endpoint.threads());
+    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
+    Runnable start =
+        () -> {
+          ClientCall<Q, A> call = endpoint.channel().newCall(method, options);
+          call.start(answer, headers);
+          call.request(2);
+          call.sendMessage(request);
+          call.halfClose();
+        };
+    endpoint.threads().outsideTransport(start);
     return answer.result;
   }
 
@@ -308,7 +310,12 @@ final class MemberDiscovery {
 
   private static final class Answer<A> extends ClientCall.Listener<A> {
     private final CompletableFuture<A> result = new CompletableFuture<>();
+    private final DriverThreads threads;
     private A message;
+
+    Answer(DriverThreads threads) {
+      this.threads = threads;
+    }
 
     @Override
     public void onMessage(A received) {
@@ -317,6 +324,11 @@ final class MemberDiscovery {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+      // A new list of members, or a timeout, closes channels.
+      threads.outsideTransport(() -> ended(status));
+    }
+
+    private void ended(Status status) {
       if (status.isOk() && message != null) {
         result.complete(message);
       } else {

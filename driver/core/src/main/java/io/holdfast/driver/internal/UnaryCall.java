@@ -207,7 +207,7 @@ final class UnaryCall<Q, A> {
       endpoint.report(MemberEvent.FAILED);
       later(pauseNanos());
     } else if (!result.isDone()) {
-      new Attempt(endpoint, token).begin(remainingNanos);
+      caller.threads().outsideTransport(() -> new Attempt(endpoint, token).begin(remainingNanos));
     }
   }
 
@@ -331,7 +331,7 @@ final class UnaryCall<Q, A> {
     }
   }
 
-  /** One try at one endpoint. Its callbacks come one after the other, on a transport thread. */
+  /** One try at one endpoint. Its callbacks come one after the other. */
   private final class Attempt extends ClientCall.Listener<A> {
     private final Endpoint endpoint;
     private final Optional<String> token;
@@ -379,7 +379,8 @@ final class UnaryCall<Q, A> {
     private void sendOnceConnected(ManagedChannel channel) {
       ConnectivityState state = channel.getState(true);
       if (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
-        channel.notifyWhenStateChanged(state, () -> sendOnceConnected(channel));
+        channel.notifyWhenStateChanged(
+            state, () -> caller.threads().outsideTransport(() -> sendOnceConnected(channel)));
       } else if (connecting.compareAndSet(true, false)) {
         watchdog.cancel(false);
         send(channel);
@@ -480,6 +481,15 @@ final class UnaryCall<Q, A> {
       if (watchdog != null) {
         watchdog.cancel(false);
       }
+      if (abandonedBecause != null || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        // A timeout may replace the endpoint's channel.
+        caller.threads().outsideTransport(() -> ended(status));
+      } else {
+        ended(status);
+      }
+    }
+
+    private void ended(Status status) {
       if (status.isOk() && answer != null) {
         if (isOfAnotherCluster()) {
           failed(this, Clusters.FOREIGN);

@@ -79,7 +79,7 @@ class RealLockHistoryTest {
         try {
           run.run();
         } catch (Exception | AssertionError failed) {
-          throw new AssertionError("with -Dholdfast.seed=" + seed, failed);
+          throw new AssertionError(failed + " with -Dholdfast.seed=" + seed, failed);
         }
         holds.addAndGet(run.history().holdCount());
         revocations.addAndGet(run.revocations());

@@ -60,7 +60,7 @@ public final class OkHttpChannels implements ChannelFactory {
         // send it again, even a write that was executed. That is for UnaryCall to decide.
         .disableRetry()
         // Responses are handled without blocking, so they need no thread of their own.
-        .directExecutor()
+        .executor(DriverThreads::runForTransport)
         .offloadExecutor(threads.transport())
         .transportExecutor(FrameLogging.disabledOn(threads.transport()))
         .scheduledExecutorService(threads.timer())

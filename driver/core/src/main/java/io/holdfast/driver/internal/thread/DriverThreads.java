@@ -19,13 +19,15 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <ul>
  *   <li>transport: reads and writes sockets; runs no code of the application's;
- *   <li>timer: one thread, for deadlines and pauses; never blocks;
+ *   <li>timer: one thread, for deadlines, pauses and {@link #outsideTransport}; never blocks;
  *   <li>callbacks: run the application's code, and nothing of the driver's waits for them.
  * </ul>
  */
 public final class DriverThreads implements AutoCloseable {
   private static final AtomicInteger CONNECTIONS = new AtomicInteger();
   private static final long IDLE_SECONDS = 10;
+  private static final ThreadLocal<Boolean> CALLED_BY_TRANSPORT =
+      ThreadLocal.withInitial(() -> false);
 
   private final ThreadPoolExecutor transport;
   private final ScheduledThreadPoolExecutor timer;
@@ -75,6 +77,36 @@ public final class DriverThreads implements AutoCloseable {
 
   public ExecutorService transport() {
     return transport;
+  }
+
+  /**
+   * Runs a callback of the transport on the calling thread, which may hold the transport's lock.
+   */
+  public static void runForTransport(Runnable callback) {
+    boolean nested = CALLED_BY_TRANSPORT.get();
+    CALLED_BY_TRANSPORT.set(true);
+    try {
+      callback.run();
+    } finally {
+      CALLED_BY_TRANSPORT.set(nested);
+    }
+  }
+
+  /**
+   * Runs a step that starts a call or changes a channel: at once, or on the timer's thread if the
+   * transport has called this one. Under the transport's lock, the step could deadlock with a
+   * thread that cancels a call or closes a channel, or with the transport of another member.
+   */
+  public void outsideTransport(Runnable step) {
+    if (!CALLED_BY_TRANSPORT.get()) {
+      step.run();
+      return;
+    }
+    try {
+      timer.execute(step);
+    } catch (RejectedExecutionException closed) {
+      transport.execute(step);
+    }
   }
 
   public ScheduledExecutorService timer() {
