@@ -80,7 +80,7 @@ final class RealLockHistory implements WatchListener {
         writes.add(new Write(changed.modRevision(), Long.parseLong(changed.value().asUtf8())));
       } else if (key.endsWith(END)) {
         ended.countDown();
-      } else {
+      } else if (ended.getCount() > 0) {
         createdByKey.put(key, changed.createRevision());
       }
     }

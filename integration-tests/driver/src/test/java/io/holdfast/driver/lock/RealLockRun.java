@@ -1,5 +1,6 @@
 package io.holdfast.driver.lock;
 
+import io.holdfast.driver.Compare;
 import io.holdfast.driver.Connection;
 import io.holdfast.driver.Drivers;
 import io.holdfast.driver.HoldfastException;
@@ -84,10 +85,19 @@ final class RealLockRun {
       }
       over = true;
       saboteur.get(RealLine.PATIENCE_SECONDS, TimeUnit.SECONDS);
-      RealLine.await(() -> leased().isEmpty());
-      first.put(name + RealLockHistory.END, "");
+      RealLine.await(() -> endUnlessLeased(first));
       history.check();
     }
+  }
+
+  /** This is one transaction, because the last write of a client that died can arrive late. */
+  private boolean endUnlessLeased(Connection connection) {
+    Compare noLease =
+        Compare.number(
+            KeyRange.prefix(name + "/"), Compare.Target.LEASE, Compare.Relation.EQUAL, 0);
+    return connection
+        .txn(TxnRequest.when(noLease).then(PutRequest.of(name + RealLockHistory.END, "")))
+        .succeeded();
   }
 
   private List<KeyValue> leased() {
