@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.netflix.appinfo.ApplicationInfoManager;
+import com.netflix.appinfo.InstanceInfo.InstanceStatus;
 import io.github.resilience4j.timelimiter.TimeLimiterRegistry;
 import io.holdfast.driver.admin.Administration;
 import io.holdfast.driver.admin.Plan;
@@ -12,11 +14,12 @@ import io.holdfast.driver.rollout.KeyChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.gateway.config.HttpClientProperties;
+import org.springframework.cloud.netflix.eureka.serviceregistry.EurekaAutoServiceRegistration;
 import org.springframework.context.ApplicationEvent;
 
 /** Spring Cloud Gateway, the load balancer and Eureka's client use the store's current values. */
@@ -154,22 +157,30 @@ class CloudGatewayIT extends CloudApplication {
     settings.put("eureka.client.fetch-registry", false);
     settings.put("eureka.instance.instance-id", "${random.uuid}");
     start(Complete.class);
-    AtomicInteger registrations = new AtomicInteger();
+    List<InstanceStatus> beforeRegistrations = new CopyOnWriteArrayList<>();
     context.addApplicationListener(
         (ApplicationEvent event) -> {
-          if (event instanceof InstanceRegisteredEvent<?>) {
-            registrations.incrementAndGet();
+          if (event instanceof InstancePreRegisteredEvent) {
+            beforeRegistrations.add(bean(ApplicationInfoManager.class).getInfo().getStatus());
           }
         });
     change("logging.level.acme=DEBUG");
-    assertEquals(0, registrations.get());
+    assertEquals(List.of(), beforeRegistrations);
     change(
         "eureka.instance.metadata-map.color=green",
         "eureka.client.registry-fetch-interval-seconds=7");
     assertCurrent();
+    // Eureka's own thread could read DOWN here, and write it back after the registration.
+    assertEquals(List.of(InstanceStatus.STARTING), beforeRegistrations);
     await(() -> registration.contains("green") && registration.contains("\"UP\""));
     change("eureka.instance.metadata-map.color");
     await(() -> !registration.contains("green") && registration.contains("\"UP\""));
+    registration = "";
+    change("eureka.client.registry-fetch-interval-seconds=8");
+    await(() -> registration.contains("\"UP\""));
     assertCurrent();
+
+    bean(EurekaAutoServiceRegistration.class).stop();
+    assertEquals(InstanceStatus.DOWN, bean(ApplicationInfoManager.class).getInfo().getStatus());
   }
 }

@@ -19,6 +19,9 @@ record CloudListeners(Refresh refresh, ApplicationContext context) implements Be
   static final String EUREKA = "org.springframework.cloud.netflix.eureka.";
   private static final String EUREKA_REFRESHER =
       EUREKA + "EurekaDiscoveryClientConfiguration$EurekaClientConfigurationRefresher";
+  private static final String EUREKA_REGISTRY = EUREKA + "serviceregistry.EurekaServiceRegistry";
+  private static final ThreadLocal<Boolean> REGISTERING_AGAIN =
+      ThreadLocal.withInitial(() -> false);
 
   @Override
   public Object postProcessAfterInitialization(Object bean, String name) {
@@ -30,15 +33,33 @@ record CloudListeners(Refresh refresh, ApplicationContext context) implements Be
     } else if (bean instanceof LoggingRebinder levels) {
       return proxy(bean, call -> setLevels(levels, call));
     } else if (bean.getClass().getName().equals(EUREKA_REFRESHER)) {
-      // It reports the instance as down for a moment, and all instances get a change at once.
+      return proxy(bean, CloudListeners::registerAgain);
+    } else if (bean.getClass().getName().equals(EUREKA_REGISTRY)) {
       return proxy(
           bean,
           call ->
-              argument(call) instanceof RefreshEvents.ScopeUpdated event && !event.concernsEureka
+              REGISTERING_AGAIN.get() && call.getMethod().getName().equals("deregister")
                   ? null
                   : call.proceed());
     }
     return bean;
+  }
+
+  /**
+   * Registers only a new Eureka client, and without the status DOWN that Spring Cloud sets first.
+   * Eureka's own thread can read that status and write it back after the registration, and then the
+   * instance stays down.
+   */
+  private static Object registerAgain(MethodInvocation call) throws Throwable {
+    if (!(argument(call) instanceof RefreshEvents.ScopeUpdated event)) {
+      return call.proceed();
+    }
+    REGISTERING_AGAIN.set(true);
+    try {
+      return event.concernsEureka ? call.proceed() : null;
+    } finally {
+      REGISTERING_AGAIN.remove();
+    }
   }
 
   private Object proxy(Object bean, MethodInterceptor interceptor) {
