@@ -81,6 +81,8 @@ await play({
     await dialog.getByLabel(/^Undo after/).fill('15');
     await dialog.getByRole('checkbox', {name: /Emergency/}).check();
     await dialog.getByLabel(/Reason/).fill('Checkout is down');
+    // The checkbox has asked for another preview, and Enter does nothing until that is shown.
+    await button('Save', dialog).and(page.locator(':enabled')).waitFor();
     await page.keyboard.press('Enter');
     await button('Publish').click();
     await see('Checkout is down', main);
