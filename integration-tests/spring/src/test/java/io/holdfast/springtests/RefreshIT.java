@@ -357,4 +357,39 @@ class RefreshIT extends WithStore {
     change("mail.max-size=10");
     assertEquals(10, bean(Mail.class).getMaxSize());
   }
+
+  /** Like Eureka's client, which deregisters at the end of its destruction. */
+  @RefreshScope
+  static class SlowToClose implements AutoCloseable {
+    static final Semaphore CLOSING = new Semaphore(0);
+    static final Semaphore MAY_FINISH = new Semaphore(0);
+
+    private final String address;
+
+    SlowToClose(@Value("${address:first}") String address) {
+      this.address = address;
+    }
+
+    @Override
+    public void close() {
+      if (address.equals("first")) {
+        CLOSING.release();
+        MAY_FINISH.acquireUninterruptibly();
+      }
+    }
+  }
+
+  @Test
+  void theShutdownWaitsForABeanThatAChangeIsDestroying() throws InterruptedException {
+    start(Complete.class, SlowToClose.class);
+    STORE.put("config/" + name + "/address", "second");
+    SlowToClose.CLOSING.acquire();
+    Thread shutdown = new Thread(context::close);
+    shutdown.start();
+    shutdown.join(2000);
+    boolean waited = shutdown.isAlive();
+    SlowToClose.MAY_FINISH.release();
+    shutdown.join();
+    assertTrue(waited);
+  }
 }

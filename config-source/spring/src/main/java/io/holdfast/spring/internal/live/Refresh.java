@@ -127,6 +127,10 @@ public final class Refresh {
                         } else if (event instanceof ContextClosedEvent
                             && event.getSource().equals(beans.context())) {
                           scoped.remove(beans);
+                          // A change may be destroying a bean that the scope no longer has. The
+                          // JVM must not exit before that ends, or Eureka's client stays
+                          // registered.
+                          progress.phase().awaitEnd();
                         }
                       });
               return name ->
