@@ -11,6 +11,7 @@ import io.holdfast.server.configuration.api.ResourceServices;
 import io.holdfast.server.crypto.KeyRing;
 import io.holdfast.server.grpc.LiveMember;
 import io.holdfast.server.service.MemberTimings;
+import io.quarkus.arc.Arc;
 import io.quarkus.test.junit.QuarkusTest;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +48,7 @@ class CachedResponsesTest {
   private static final int TXN_OPERATIONS_MAX = 32;
 
   private final AtomicLong ranges = new AtomicLong();
+  private final List<Boolean> inResource = new CopyOnWriteArrayList<>();
   private LiveMember member;
   private Probe http;
   private JsonCaller caller;
@@ -58,6 +61,11 @@ class CachedResponsesTest {
           @Override
           public void range(boolean success, long nanos) {
             ranges.incrementAndGet();
+          }
+
+          @Override
+          public void request(String type, boolean success, long nanos) {
+            inResource.add(Arc.container().requestContext().isActive());
           }
         };
     member =
@@ -112,34 +120,75 @@ class CachedResponsesTest {
   void aNewContentTypeOrProfileChangesTheFile() throws Exception {
     String file = "/api/v1/config-server/shop-prod.properties";
     put("shop/shade", "${color}");
-    assertEquals("color: green\nshade: green\n", twice(file));
-    assertEquals("color: green\nshade: ${color}\n", twice(file + "?resolvePlaceholders=false"));
+    assertEquals("color: green\nshade: green\n", repeated(file));
+    assertEquals("color: green\nshade: ${color}\n", repeated(file + "?resolvePlaceholders=false"));
     put("shop/shade", "${color}", "Content-Type", StoredValue.LITERAL);
-    assertEquals("color: green\nshade: ${color}\n", twice(file));
+    assertEquals("color: green\nshade: ${color}\n", repeated(file));
 
     put("shop/spring.profiles.include", "eu");
-    assertFalse(twice(file).contains("blue"));
+    assertFalse(repeated(file).contains("blue"));
     put("shop,eu/color", "blue");
-    assertTrue(twice(file).contains("blue"));
+    assertTrue(repeated(file).contains("blue"));
   }
 
   @Test
   void anUnchangedApplicationIsNotResolvedAgain() throws Exception {
-    String first = twice(ENVIRONMENT);
+    String first = repeated(ENVIRONMENT);
     put("other/size", "1");
     long before = ranges.get();
-    assertEquals(first.replace("\"version\":\"2\"", "\"version\":\"3\""), twice(ENVIRONMENT));
+    assertEquals(first.replace("\"version\":\"2\"", "\"version\":\"3\""), repeated(ENVIRONMENT));
     assertEquals(before, ranges.get());
   }
 
   @Test
+  void aRepeatedRequestSkipsQuarkusRest() throws Exception {
+    // Shortcuts outlast the members of other tests.
+    String route = ENVIRONMENT + ",first";
+    http.get(route);
+    inResource.clear();
+    repeated(route);
+    assertEquals(List.of(true, false, false), inResource);
+  }
+
+  @Test
+  void aRepeatedUrlIsStillJudgedByItsMethodAndHeaders() throws Exception {
+    String spring = "application/vnd.spring-cloud.config-server.v2+json";
+    String allowed = "Holdfast-Allow-Expressions";
+    put("shop/sum", "#{1 + 2}");
+    assertFalse(repeated(ENVIRONMENT).contains("origin"));
+    assertTrue(repeated(ENVIRONMENT, "Accept", spring, allowed, "sum").contains("origin"));
+    assertEquals(422, http.get(ENVIRONMENT, "Accept", spring).statusCode());
+    assertEquals(403, http.get(ENVIRONMENT, "Origin", "https://other.example").statusCode());
+    assertEquals(405, http.put(ENVIRONMENT, "").statusCode());
+  }
+
+  @Test
+  void aRepeatedUrlNeedsTheCurrentPassword() throws Exception {
+    addUser("root", "root");
+    caller.post("/v3/auth/enable", "{}");
+    String old = "Basic " + base64("root:secret");
+    for (String route : ROUTES) {
+      assertTrue(repeated(route, AUTHORIZATION, old).contains("green"), route);
+    }
+    caller
+        .with(AUTHORIZATION, tokenOf("root"))
+        .post("/v3/auth/user/changepw", "{'name':'root','password':'other'}");
+    for (String route : ROUTES) {
+      HttpResponse<byte[]> refused = http.get(route, AUTHORIZATION, old);
+      assertEquals(401, refused.statusCode(), route);
+      assertTrue(Probe.text(refused).contains("Check the user name and the password."), route);
+      assertTrue(repeated(route, AUTHORIZATION, "Basic " + base64("root:other")).contains("green"));
+    }
+  }
+
+  @Test
   void anInstalledSnapshotEmptiesTheCache() throws Exception {
-    String first = twice(ENVIRONMENT);
+    String first = repeated(ENVIRONMENT);
     long before = ranges.get();
     // Neither the revision nor a key changes, so the entry would still be confirmed.
     ResourceServices services = member.served().useCases().extensions().get(ResourceServices.class);
     services.responses().stateReplaced(null);
-    assertEquals(first, twice(ENVIRONMENT));
+    assertEquals(first, repeated(ENVIRONMENT));
     assertTrue(ranges.get() > before, "the layers are read again");
   }
 
@@ -171,22 +220,22 @@ class CachedResponsesTest {
     String tag = Probe.header(http.get(file), "ETag");
     put("shop/password", "second");
     assertEquals(304, http.get(file, "If-None-Match", tag).statusCode());
-    assertTrue(twice(file + "&reveal=true").contains("second"));
+    assertTrue(repeated(file + "&reveal=true").contains("second"));
     assertEquals(400, http.get(PROPERTIES + "&format=json").statusCode());
   }
 
   @Test
   void aValueIsMaskedOnceItIsASecret() throws Exception {
     String masking = PROPERTIES + "&maskEncrypted=true";
-    assertTrue(twice(masking).contains("green"));
+    assertTrue(repeated(masking).contains("green"));
     // This changes no revision.
     caller.post("/v3/holdfast/encryption/change", "{'marked':['" + base64("config/shop/") + "']}");
-    assertFalse(twice(masking).contains("green"));
+    assertFalse(repeated(masking).contains("green"));
 
-    assertTrue(twice(PROPERTIES).contains("green"));
+    assertTrue(repeated(PROPERTIES).contains("green"));
     run("schema", "secrets", "config/shop/", "color");
-    assertFalse(twice(PROPERTIES).contains("green"));
-    assertTrue(twice(PROPERTIES + "&reveal=true").contains("green"));
+    assertFalse(repeated(PROPERTIES).contains("green"));
+    assertTrue(repeated(PROPERTIES + "&reveal=true").contains("green"));
   }
 
   @Test
@@ -205,13 +254,13 @@ class CachedResponsesTest {
 
     for (String route : ROUTES) {
       assertEquals(401, http.get(route).statusCode(), route);
-      assertTrue(twice(route, AUTHORIZATION, ann).contains("large"), route);
+      assertTrue(repeated(route, AUTHORIZATION, ann).contains("large"), route);
       assertEquals(401, http.get(route, AUTHORIZATION, "wrong").statusCode(), route);
       assertLacksProfile(route, bob);
     }
     caller.with(AUTHORIZATION, root).post("/v3/auth/user/revoke", "{'name':'ann','role':'prod'}");
     for (String route : ROUTES) {
-      assertTrue(twice(route, AUTHORIZATION, root).contains("large"), route);
+      assertTrue(repeated(route, AUTHORIZATION, root).contains("large"), route);
       assertEquals(403, http.get(route, AUTHORIZATION, ann, "If-None-Match", "*").statusCode());
     }
     caller.with(AUTHORIZATION, root).expect(204, "POST", "sign-out", "");
@@ -236,20 +285,24 @@ class CachedResponsesTest {
     while (profiles.size() < TXN_OPERATIONS_MAX) {
       profiles.add("p" + profiles.size());
     }
-    assertTrue(twice("/api/v1/config-server/shop/" + String.join(",", profiles)).contains(text));
+    assertTrue(repeated("/api/v1/config-server/shop/" + String.join(",", profiles)).contains(text));
   }
 
   private void assertAllHave(String value, boolean expected) throws Exception {
     for (String route : ROUTES) {
-      assertEquals(expected, twice(route).contains(value), route);
+      assertEquals(expected, repeated(route).contains(value), route);
     }
   }
 
-  /** Returns a response body, and checks that the next request gets the same. */
-  private String twice(String route, String... headers) throws Exception {
+  /** Returns a response body, and checks that the cache and then the shortcut send the same. */
+  private String repeated(String route, String... headers) throws Exception {
     HttpResponse<byte[]> first = http.get(route, headers);
     assertEquals(200, first.statusCode(), () -> route + ": " + Probe.text(first));
-    assertEquals(Probe.text(first), Probe.text(http.get(route, headers)), route);
+    for (int repetition = 0; repetition < 2; repetition++) {
+      HttpResponse<byte[]> again = http.get(route, headers);
+      assertEquals(Probe.text(first), Probe.text(again), route);
+      assertEquals(first.headers(), again.headers(), route);
+    }
     return Probe.text(first);
   }
 

@@ -23,6 +23,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -178,7 +179,21 @@ public final class Rehearsal {
       load(first, new Loads(UNCHECKED_APPLICATION, 10, 0, 0, 1).change(), CHANGES);
     }
     InstanceStarts.run(first(user), REQUESTS_TO_FIRST);
+    configServerLoads();
     new MemberHttpClient(user, new Action("check", "the member's health", "")).text("/health");
+  }
+
+  /** Requests a file, which unlike JSON needs no mapper. Both are sent by the same code. */
+  private void configServerLoads() {
+    HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    String basic =
+        Base64.getEncoder().encodeToString(Bytes.utf8(TOKEN_USER + ":" + password).toByteArray());
+    for (int i = 0; i < REQUESTS_TO_FIRST; i++) {
+      send(
+          client,
+          request("/api/v1/config-server/unchecked-default.properties")
+              .header("Authorization", "Basic " + basic));
+    }
   }
 
   private static Loads property(String value) {

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -94,13 +95,20 @@ public final class ResponseCache implements AppliedListener {
   /**
    * Responds from the cache, or else with what {@code build} returns in the request's turn.
    *
-   * @param key the route, and all parts of the request that the body depends on
+   * @param keyOf returns the route, and all parts of a request that the body depends on. It is kept
+   *     for later requests with the same URL and Accept header, so it must take any other header,
+   *     and the caller, from its argument
    */
   public CompletionStage<Response> serve(
-      Exchange exchange, List<?> key, Supplier<CompletionStage<Built>> build) {
-    // The responses can have secrets, and an ETag would make browsers and proxies keep them.
-    exchange.setHeader("Cache-Control", "no-store");
-    Optional<Entry> withoutTurn = find(exchange, key).filter(one -> !needsMemory(exchange, one));
+      Exchange exchange,
+      Function<Exchange, List<?>> keyOf,
+      Supplier<CompletionStage<Built>> build) {
+    forbidStoring(exchange);
+    List<?> key = keyOf.apply(exchange);
+    Optional<Entry> withoutTurn = findSmall(exchange, key);
+    if (withoutTurn.isPresent()) {
+      exchange.offer(later -> of(later).repeat(later, keyOf.apply(later)));
+    }
     // The requests before this one may build the response while it waits for its turn.
     Supplier<CompletionStage<Response>> inTurn =
         () ->
@@ -110,6 +118,36 @@ public final class ResponseCache implements AppliedListener {
                     turn ->
                         reuse(exchange, find(exchange, key), () -> build(exchange, key, build)));
     return reuse(exchange, withoutTurn, inTurn);
+  }
+
+  private static ResponseCache of(Exchange exchange) {
+    return exchange.useCases().extensions().get(ResourceServices.class).responses();
+  }
+
+  /** The responses can have secrets, and an ETag would make browsers and proxies keep them. */
+  private static void forbidStoring(Exchange exchange) {
+    exchange.setHeader("Cache-Control", "no-store");
+  }
+
+  private CompletionStage<Optional<Response>> repeat(Exchange exchange, List<?> key) {
+    forbidStoring(exchange);
+    Optional<Entry> found = findSmall(exchange, key);
+    if (found.isEmpty()) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    Entry entry = found.get();
+    return entry
+        .inputs
+        .confirm(exchange)
+        .thenApply(
+            revision ->
+                revision.isEmpty() || needsMemory(exchange, entry)
+                    ? Optional.empty()
+                    : Optional.of(entry.body.respond(exchange, revision.getAsLong())));
+  }
+
+  private Optional<Entry> findSmall(Exchange exchange, List<?> key) {
+    return find(exchange, key).filter(entry -> !needsMemory(exchange, entry));
   }
 
   /**
@@ -130,7 +168,8 @@ public final class ResponseCache implements AppliedListener {
 
   /** A crowd waits for the memory of large responses in turns, instead of being refused. */
   private static boolean needsMemory(Exchange exchange, Entry entry) {
-    return entry.body.bytes() > MemoryBudget.SMALL_BYTES / 2 && !entry.body.isKnownTo(exchange);
+    long smallBytes = MemoryBudget.SMALL_BYTES / (exchange.memory().budget().isHalfUsed() ? 2 : 1);
+    return entry.body.bytes() > smallBytes && !entry.body.isKnownTo(exchange);
   }
 
   private static CompletionStage<Response> reuse(

@@ -23,6 +23,7 @@ public final class ApiGate {
   private final int requestBytesMax;
   private final AtomicLong pageBytes = new AtomicLong();
   private final TurnQueue turns = new TurnQueue();
+  private final Shortcuts shortcuts = new Shortcuts();
   private final StreamLimit streams = new StreamLimit(STREAMS_MAX);
 
   /**
@@ -36,7 +37,7 @@ public final class ApiGate {
   }
 
   public void addTo(Router router) {
-    router.route(ROOT + "/*").handler(routing -> admit(routing, routing::next));
+    router.route(ROOT + "/*").handler(routing -> admit(routing, () -> shortcuts.route(routing)));
   }
 
   /**
@@ -66,6 +67,7 @@ public final class ApiGate {
             pageBytes,
             streams,
             turns,
+            shortcuts,
             requestBytesMax);
     try {
       checkHost(request);
@@ -76,10 +78,7 @@ public final class ApiGate {
       }
       next.run();
     } catch (Problem rejection) {
-      Payload body = rejection.payloadFor(exchange);
-      exchange.response().setStatusCode(rejection.status());
-      exchange.prepare(Optional.of(body));
-      body.write(exchange);
+      exchange.reject(rejection);
     }
   }
 

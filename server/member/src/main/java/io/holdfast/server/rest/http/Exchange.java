@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.holdfast.api.etcdserverpb.AuthGrpc;
 import io.holdfast.api.etcdserverpb.AuthenticateRequest;
+import io.holdfast.api.etcdserverpb.AuthenticateResponse;
 import io.holdfast.api.etcdserverpb.MaintenanceGrpc;
 import io.holdfast.api.etcdserverpb.StatusRequest;
 import io.holdfast.api.etcdserverpb.StatusResponse;
@@ -53,7 +54,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -94,6 +94,7 @@ public final class Exchange {
   private final ServedMember member;
   private final StreamLimit streams;
   private final TurnQueue turns;
+  private final Shortcuts shortcuts;
   private final RequestMemory memory;
   private final PageMemory page;
   private final PacedWriter writer;
@@ -105,6 +106,7 @@ public final class Exchange {
   private final CompletableFuture<Void> built = new CompletableFuture<>();
 
   private CompletionStage<Void> turn;
+  private CompletionStage<Void> identified;
 
   /** Whether a call may have changed something. Many POST requests, such as plans, only read. */
   private boolean written;
@@ -120,12 +122,14 @@ public final class Exchange {
       AtomicLong pageBytesOfAll,
       StreamLimit streams,
       TurnQueue turns,
+      Shortcuts shortcuts,
       int bodyBytesMax) {
     HttpServerRequest request = routing.request();
     this.routing = routing;
     this.member = member;
     this.streams = streams;
     this.turns = turns;
+    this.shortcuts = shortcuts;
     memory = new RequestMemory(member.memory(), request, context);
     page = new PageMemory(memory, pageBytesOfAll);
     writer = new PacedWriter(response(), context, memory);
@@ -230,6 +234,11 @@ public final class Exchange {
   /** Throws a 406 unless the client accepts the type. */
   public void checkAcceptable(String type) {
     ContentTypes.checkAcceptable(accept, type);
+  }
+
+  /** Lets later GET requests with this URL and Accept header take a shortcut. */
+  public void offer(Shortcuts.Shortcut shortcut) {
+    shortcuts.offer(routing.request(), accept, shortcut);
   }
 
   /** Sets a response header, which is kept even if the response is an error. */
@@ -478,17 +487,13 @@ public final class Exchange {
     }
   }
 
-  /**
-   * Checks a password, and returns a token for this request's calls. It blocks a worker thread, and
-   * throws a {@link CompletionException}.
-   */
-  public String signInAndWait(AuthenticateRequest request) {
+  /** Checks a password, and returns a token for this request's calls. */
+  public CompletableFuture<String> signIn(AuthenticateRequest request) {
     return CompletableFuture.supplyAsync(
             () -> call(AuthGrpc.getAuthenticateMethod(), request, RequestSignIn::headers),
             task -> context.runOnContext(turn -> task.run()))
         .thenCompose(stage -> stage)
-        .join()
-        .getToken();
+        .thenApply(AuthenticateResponse::getToken);
   }
 
   /** Starts a gRPC call as the caller, and requests its first response. */
@@ -543,6 +548,10 @@ public final class Exchange {
         Status.INTERNAL.withDescription("internal server error; see the server log"), write);
   }
 
+  String accept() {
+    return accept;
+  }
+
   Address address() {
     return address;
   }
@@ -569,13 +578,31 @@ public final class Exchange {
 
   /**
    * Authenticates the request with Quarkus Security, and saves the caller's identity in this
-   * object.
+   * object. Further calls have the same result.
    */
   CompletionStage<Void> identify() {
-    // Remove Quarkus' handler of failed authentication, which would send a 401 without a body.
-    routing.remove(QuarkusHttpUser.AUTH_FAILURE_HANDLER);
-    return here(QuarkusHttpUser.getSecurityIdentity(routing, null).subscribeAsCompletionStage())
-        .thenAccept(found -> identity = found);
+    if (identified == null) {
+      // Remove Quarkus' handler of failed authentication, which would send a 401 without a body.
+      routing.remove(QuarkusHttpUser.AUTH_FAILURE_HANDLER);
+      identified =
+          here(QuarkusHttpUser.getSecurityIdentity(routing, null).subscribeAsCompletionStage())
+              .thenAccept(found -> identity = found);
+    }
+    return identified;
+  }
+
+  /** Responds with a problem, outside Quarkus REST. */
+  void reject(Problem problem) {
+    send(problem.status(), Optional.of(problem.payloadFor(this)));
+  }
+
+  /** Responds outside Quarkus REST, with a body that is too small to need a reservation. */
+  void send(int status, Optional<Payload> payload) {
+    prepare(payload);
+    if (!isEnded()) {
+      response().setStatusCode(status);
+      payload.ifPresentOrElse(small -> small.write(this), response()::end);
+    }
   }
 
   /**

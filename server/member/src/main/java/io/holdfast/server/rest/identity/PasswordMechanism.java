@@ -63,13 +63,10 @@ public class PasswordMechanism implements HttpAuthenticationMechanism {
         UsernamePasswordAuthenticationRequest request, AuthenticationRequestContext context) {
       Exchange exchange = Identities.exchangeOf(request);
       String password = new String(request.getPassword().getPassword());
-      return context.runBlocking(
-          () -> {
-            String token = StoreRealm.signIn(request.getUsername(), password, exchange);
-            return TokenMechanism.identify(exchange, new TokenCredential(token, "bearer"))
-                .await()
-                .indefinitely();
-          });
+      return Uni.createFrom()
+          .completionStage(StoreRealm.signIn(request.getUsername(), password, exchange))
+          .flatMap(
+              token -> TokenMechanism.identify(exchange, new TokenCredential(token, "bearer")));
     }
   }
 }

@@ -8,7 +8,9 @@ import io.holdfast.server.rest.http.Problem;
 import io.quarkus.security.AuthenticationFailedException;
 import java.security.Principal;
 import java.security.spec.AlgorithmParameterSpec;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.wildfly.security.auth.SupportLevel;
 import org.wildfly.security.auth.permission.LoginPermission;
 import org.wildfly.security.auth.server.RealmIdentity;
@@ -38,30 +40,30 @@ final class StoreRealm implements SecurityRealm {
               (user, roles) -> PermissionVerifier.from(LoginPermission.getInstance()))
           .build();
 
-  /**
-   * A password to verify, with the HTTP request that sent it. The audit log records that request's
-   * client address.
-   */
+  /** A password that the Authenticate RPC has checked: its token, or its failure. */
   private static final class Password implements Evidence {
-    private final String text;
-    private final Exchange exchange;
+    private final CompletableFuture<String> outcome;
 
-    Password(String text, Exchange exchange) {
-      this.text = text;
-      this.exchange = exchange;
+    Password(CompletableFuture<String> outcome) {
+      this.outcome = outcome;
     }
   }
 
   /**
-   * Checks a password, blocking, and returns a token for the gRPC calls of this HTTP request. The
-   * user's later requests get the same token while it is valid.
+   * Checks a password, and returns a token for the gRPC calls of this HTTP request. The user's
+   * later requests get the same token while it is valid. Elytron's interface is blocking, so the
+   * realm is asked once the RPC has ended, and needs no worker thread.
    */
-  static String signIn(String name, String password, Exchange exchange) {
+  static CompletionStage<String> signIn(String name, String password, Exchange exchange) {
+    CompletableFuture<String> outcome =
+        exchange.signIn(
+            AuthenticateRequest.newBuilder().setName(name).setPassword(password).build());
+    return outcome.handle((token, failure) -> authenticate(name, new Password(outcome)));
+  }
+
+  private static String authenticate(String name, Password password) {
     try {
-      return DOMAIN
-          .authenticate(name, new Password(password, exchange))
-          .getAttributes()
-          .getFirst(TOKEN);
+      return DOMAIN.authenticate(name, password).getAttributes().getFirst(TOKEN);
     } catch (SecurityException wrong) {
       throw new AuthenticationFailedException(wrong);
     } catch (RealmUnavailableException unavailable) {
@@ -112,14 +114,8 @@ final class StoreRealm implements SecurityRealm {
 
     @Override
     public boolean verifyEvidence(Evidence evidence) throws RealmUnavailableException {
-      Password password = (Password) evidence;
-      AuthenticateRequest request =
-          AuthenticateRequest.newBuilder()
-              .setName(principal.getName())
-              .setPassword(password.text)
-              .build();
       try {
-        attributes.addFirst(TOKEN, password.exchange.signInAndWait(request));
+        attributes.addFirst(TOKEN, ((Password) evidence).outcome.join());
         return true;
       } catch (CompletionException failure) {
         if (Problem.isCausedBy(failure, EtcdError.AUTHENTICATION_FAILED)) {

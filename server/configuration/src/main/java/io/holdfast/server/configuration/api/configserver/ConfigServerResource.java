@@ -104,9 +104,19 @@ public class ConfigServerResource {
     this.resolvePlaceholders = resolvePlaceholders;
     asked = Selection.of(path);
     forSpring = exchange.asksFor(WITH_ORIGINS);
-    List<?> key =
-        List.of("config-server", path, forSpring, resolvePlaceholders, allowedExpressions);
-    return services.responses().serve(exchange, key, this::build);
+    return services
+        .responses()
+        .serve(exchange, keyOf(path, forSpring, resolvePlaceholders), this::build);
+  }
+
+  private static Function<Exchange, List<?>> keyOf(String path, boolean forSpring, boolean expand) {
+    return request ->
+        List.of(
+            "config-server",
+            path,
+            forSpring,
+            expand,
+            Optional.ofNullable(request.header(ExpressionGuard.HEADER)));
   }
 
   private CompletionStage<ResponseCache.Built> build() {

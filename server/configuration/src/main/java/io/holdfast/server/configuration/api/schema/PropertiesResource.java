@@ -200,9 +200,9 @@ public class PropertiesResource {
                             ValuesFile.of(values(found, request), file.get(), variables),
                             file.get(),
                             noSecrets));
-    List<?> key =
-        List.of("properties", request, file, variables, noSecrets, exchange.credentialsDigest());
-    return services.responses().serve(exchange, key, () -> build(request, encoding));
+    Function<Exchange, List<?>> keyOf =
+        any -> List.of("properties", request, file, variables, noSecrets, any.credentialsDigest());
+    return services.responses().serve(exchange, keyOf, () -> build(request, encoding));
   }
 
   private CompletionStage<ResponseCache.Built> build(
