@@ -22,6 +22,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +59,9 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   private final AtomicLong written = new AtomicLong();
   private final AuditEnd end;
   private final Thread writer;
+
+  /** Where the latest search that had a further page has stopped. */
+  private volatile Optional<AuditSearch.Bookmark> bookmark = Optional.empty();
 
   /** Set by a caller whose wait for queue space timed out; cleared by the writer thread. */
   private volatile boolean stalled;
@@ -200,7 +204,9 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
   public AuditPage read(AuditQuery query) {
     awaitWritten(false);
     try (LogSnapshot files = file.snapshot()) {
-      return AuditSearch.find(files.parts(), query);
+      AuditSearch.Result found = AuditSearch.find(files.parts(), query, bookmark);
+      bookmark = found.next().isPresent() ? found.next() : bookmark;
+      return found.page();
     } catch (IOException unreadable) {
       throw new UncheckedIOException("cannot read the audit log", unreadable);
     }

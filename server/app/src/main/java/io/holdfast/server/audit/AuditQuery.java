@@ -21,4 +21,9 @@ public record AuditQuery(
     long untilMillis,
     boolean refusedOnly,
     long skip,
-    int limit) {}
+    int limit) {
+  /** Returns the query for the page after one with so many records. */
+  AuditQuery skipping(int records) {
+    return new AuditQuery(keys, user, sinceMillis, untilMillis, refusedOnly, skip + records, limit);
+  }
+}

@@ -1,10 +1,14 @@
 package io.holdfast.server.audit;
 
+import com.google.common.base.Strings;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import io.holdfast.formats.text.WorkMeter;
 import io.holdfast.server.logfile.LogSnapshot.Part;
 import io.holdfast.server.mvcc.KeyRange;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,39 +34,108 @@ final class AuditSearch {
   /** The memory of one revision's author in the result and in the response. */
   private static final long AUTHOR_BYTES = 400;
 
+  /**
+   * Where the next page of a query begins. Without it, each page would parse all earlier ones.
+   *
+   * @param firstLine a digest that finds the file, also after its rotation and compression
+   * @param offset the bytes of that file before the page's first line
+   * @param line a digest of that line
+   */
+  record Bookmark(AuditQuery query, HashCode firstLine, long offset, HashCode line) {
+    private boolean isIn(Part file) throws IOException {
+      return firstLine.equals(digestAt(file, 0)) && line.equals(digestAt(file, offset));
+    }
+  }
+
+  /** A page, and the bookmark of the next one. */
+  record Result(AuditPage page, Optional<Bookmark> next) {}
+
   private final AuditQuery query;
+  private final Predicate<String> mayMatch;
   private final List<AuditRecord> found = new ArrayList<>();
   private long left;
   private long foundBytes;
   private boolean more;
+  private Optional<Bookmark> next = Optional.empty();
 
   private AuditSearch(AuditQuery query) {
     this.query = query;
     this.left = query.skip();
+    Predicate<String> inPeriod = AuditLine.secondWithin(query.sinceMillis(), query.untilMillis());
+    mayMatch = query.keys().map(AuditLine::mayTouch).map(inPeriod::and).orElse(inPeriod);
   }
 
   /**
    * Returns one page of the records that match a query.
    *
    * @param files the audit log's files, oldest first
+   * @param known is used if it is of this query, and its file still exists
    */
-  static AuditPage find(List<Part> files, AuditQuery query) throws IOException {
+  static Result find(List<Part> files, AuditQuery query, Optional<Bookmark> known)
+      throws IOException {
     AuditSearch search = new AuditSearch(query);
-    Predicate<String> inPeriod = AuditLine.secondWithin(query.sinceMillis(), query.untilMillis());
-    Predicate<String> mayMatch =
-        query.keys().map(AuditLine::mayTouch).map(inPeriod::and).orElse(inPeriod);
-    for (Part file : files) {
-      if (!search.more && !search.isOlder(file)) {
-        lines(
-            file,
-            line -> {
-              if (!search.more && mayMatch.test(line)) {
-                AuditLine.parse(line).ifPresent(search::look);
-              }
-            });
+    List<Part> marked = new ArrayList<>();
+    if (known.isPresent() && known.get().query().equals(query)) {
+      for (Part file : files) {
+        if (known.get().isIn(file)) {
+          marked.add(file);
+        }
       }
     }
-    return new AuditPage(search.found, search.more);
+    int first = 0;
+    if (marked.size() == 1) {
+      search.left = 0;
+      search.read(marked.get(0), known.orElseThrow().offset());
+      first = files.indexOf(marked.get(0)) + 1;
+    }
+    for (Part file : files.subList(first, files.size())) {
+      if (!search.more && !search.isOlder(file)) {
+        search.read(file, 0);
+      }
+    }
+    return new Result(new AuditPage(search.found, search.more), search.next);
+  }
+
+  private void read(Part file, long start) throws IOException {
+    HashCode firstLine = digestAt(file, 0);
+    try (InputStream in = file.content().open()) {
+      in.skipNBytes(start);
+      BufferedReader lines = bytesAsText(in);
+      long offset = start;
+      for (String line = lines.readLine(); line != null && !more; line = lines.readLine()) {
+        List<String> records = AuditLine.split(line);
+        for (String bytes : records) {
+          if (!more && mayMatch.test(bytes)) {
+            AuditLine.parse(
+                    new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
+                .ifPresent(this::look);
+          }
+        }
+        if (more && records.size() == 1) {
+          next =
+              Optional.of(
+                  new Bookmark(query.skipping(found.size()), firstLine, offset, digest(line)));
+        }
+        offset += line.length() + 1;
+      }
+    }
+  }
+
+  /** Reads one character for each byte, so that the length of a line gives the next offset. */
+  private static BufferedReader bytesAsText(InputStream in) {
+    return new BufferedReader(new InputStreamReader(in, StandardCharsets.ISO_8859_1));
+  }
+
+  /** Returns the digest of the line at an offset, which is empty beyond the end of the file. */
+  private static HashCode digestAt(Part file, long offset) throws IOException {
+    try (InputStream in = file.content().open()) {
+      return digest(
+          in.skip(offset) < offset ? "" : Strings.nullToEmpty(bytesAsText(in).readLine()));
+    }
+  }
+
+  private static HashCode digest(String line) {
+    return Hashing.sha256().hashUnencodedChars(line);
   }
 
   /** Whether a file was last written before the query's time range. */

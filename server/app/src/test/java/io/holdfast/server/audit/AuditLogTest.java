@@ -13,6 +13,7 @@ import io.holdfast.server.logfile.LogRotation;
 import io.holdfast.server.logfile.LogSnapshot;
 import io.holdfast.server.mvcc.KeyRange;
 import io.vertx.core.json.JsonObject;
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,6 +89,57 @@ class AuditLogTest {
       assertEquals(2, page.records().size());
       assertTrue(page.more());
     }
+  }
+
+  @Test
+  void aFurtherPageBeginsWhereTheLastOneEnded() throws Exception {
+    LogRotation compressing = new LogRotation(20_000, 0, Duration.ZERO, true, true);
+    List<AuditRecord> all = new ArrayList<>();
+    try (AuditLog log = AuditLog.open(directory.resolve("audit.log"), compressing)) {
+      List<AuditRecord> found = new ArrayList<>();
+      AuditPage page;
+      do {
+        for (int i = 0; i < 40 && all.size() < 1_000; i++) {
+          all.add(i % 3 == 0 ? refusal("Zoë 東京", key("größe" + all.size())) : put(all.size() + 1));
+          log.note(all.get(all.size() - 1));
+        }
+        page =
+            log.read(
+                new AuditQuery(Optional.empty(), "", 0, Long.MAX_VALUE, false, found.size(), 17));
+        found.addAll(page.records());
+      } while (page.more());
+      assertEquals(
+          all.stream().map(AuditLine::of).toList(), found.stream().map(AuditLine::of).toList());
+    }
+  }
+
+  @Test
+  void pagesReadTheLogAboutOnce() throws Exception {
+    StringBuilder text = new StringBuilder();
+    for (int i = 1; i <= 20_000; i++) {
+      text.append(AuditLine.of(put(i))).append('\n');
+    }
+    byte[] bytes = text.toString().getBytes(StandardCharsets.UTF_8);
+    long[] read = {0};
+    LogSnapshot.Content counting =
+        () ->
+            new ByteArrayInputStream(bytes) {
+              @Override
+              public synchronized int read(byte[] target, int offset, int length) {
+                read[0] += length;
+                return super.read(target, offset, length);
+              }
+            };
+    List<LogSnapshot.Part> files = List.of(new LogSnapshot.Part(BEGIN_MILLIS, counting));
+    Optional<AuditSearch.Bookmark> next = Optional.empty();
+    for (int skip = 0; skip < 20_000; skip += 2_000) {
+      AuditQuery query =
+          new AuditQuery(Optional.empty(), "", 0, Long.MAX_VALUE, false, skip, 2_000);
+      AuditSearch.Result result = AuditSearch.find(files, query, next);
+      assertEquals(put(skip + 1), result.page().records().get(0));
+      next = result.next();
+    }
+    assertTrue(read[0] < 1.5 * bytes.length, read[0] + " of " + bytes.length);
   }
 
   @Test
