@@ -89,6 +89,14 @@ public final class PullCommand implements Callable<Integer> {
               + SecretValues.PLACEHOLDER
               + "[\"']?[ \\t]*+$");
 
+  /**
+   * What the store has of one application, read on another thread.
+   *
+   * @param stored its lasting values; empty if the user may not read them all
+   */
+  private record Found(
+      Optional<StoredApplication> stored, Map<String, Boolean> secretKeys, List<String> notes) {}
+
   @Spec private CommandSpec spec;
   @Mixin private ConnectionOptions connection;
   @Mixin private FolderOptions options;
@@ -182,15 +190,27 @@ public final class PullCommand implements Callable<Integer> {
     SpringPrecedence spring =
         new SpringPrecedence(folder, options.dialectOf(Layer.SHARED, published));
     published.load(names.stream().map(options::target).toList());
-    for (String name : names) {
-      Optional<Dialect> dialect =
-          options.givenDialect().or(published.of(options.target(name))::effective);
-      LastingValues.around(
-              store,
-              prefixesOf(name),
-              lasting -> read(store, access, name).map(stored -> examine(store, stored, lasting)))
-          .ifPresent(stored -> pull(folder, stored, dialect, spring));
-    }
+    Lookahead.forEach(
+        names,
+        name ->
+            LastingValues.around(
+                store, prefixesOf(name), lasting -> read(store, access, name, lasting)),
+        found -> {
+          found.notes().forEach(this::note);
+          incomplete |= found.stored().isEmpty();
+          secretKeys = found.secretKeys();
+          found
+              .stored()
+              .ifPresent(
+                  stored ->
+                      pull(
+                          folder,
+                          stored,
+                          options
+                              .givenDialect()
+                              .or(published.of(options.target(stored.name()))::effective),
+                          spring));
+        });
   }
 
   private List<String> prefixesOf(String name) {
@@ -200,41 +220,39 @@ public final class PullCommand implements Callable<Integer> {
         : options.profiles().stream().map(place::layer).toList();
   }
 
-  /** Returns an application with its lasting values, and sets {@link #secretKeys} for those. */
-  private StoredApplication examine(
-      Connection store, StoredApplication stored, LastingValues lasting) {
+  private Found examine(Connection store, StoredApplication stored, LastingValues lasting) {
     if (lasting.byKey().isEmpty()) {
-      secretKeys = secretKeys(store, stored);
-      return stored;
+      return new Found(Optional.of(stored), secretKeys(store, stored), List.of());
     }
-    lasting.notes().forEach(this::note);
     SortedMap<Bytes, KeyContent> keys = stored.contents();
     lasting.applyTo(keys);
     StoredApplication restored = StoredApplication.of(stored.place(), keys);
-    secretKeys = secretKeys(store, restored);
+    Map<String, Boolean> secrets = secretKeys(store, restored);
     SecretValues.among(store, keys, Optional.of(options.root()))
-        .forEach(key -> secretKeys.put(key, true));
-    return restored;
+        .forEach(key -> secrets.put(key, true));
+    return new Found(Optional.of(restored), secrets, lasting.notes());
   }
 
   /**
    * Reads an application's stored keys. If the user may read only some of them, this fails if
-   * {@code --application} is given. Otherwise it prints an error and returns empty, so that the
-   * other applications are still pulled.
+   * {@code --application} is given. Otherwise it returns the error as a note, so that the other
+   * applications are still pulled.
    */
-  private Optional<StoredApplication> read(Connection store, Access access, String name) {
+  private Found read(Connection store, Access access, String name, LastingValues lasting) {
+    StoredApplication stored;
     try {
-      return Optional.of(
+      stored =
           StoredApplication.read(
-              store, layers -> layers.read(store, 0), access, options, name, Set.of(), true));
+              store, layers -> layers.read(store, 0), access, options, name, Set.of(), true);
     } catch (CommandFailure failed) {
       if (failed.exitCode() != ExitCodes.REFUSED || !options.applications().isEmpty()) {
         throw failed;
       }
-      note("error: " + name + " is not written: " + failed.getMessage() + ". " + failed.remedy());
-      incomplete = true;
-      return Optional.empty();
+      String error =
+          "error: " + name + " is not written: " + failed.getMessage() + ". " + failed.remedy();
+      return new Found(Optional.empty(), Map.of(), List.of(error));
     }
+    return examine(store, stored, lasting);
   }
 
   private SortedSet<String> applications(Connection store) {
