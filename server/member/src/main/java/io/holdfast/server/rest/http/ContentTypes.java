@@ -3,6 +3,7 @@ package io.holdfast.server.rest.http;
 import com.google.protobuf.ByteString;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -26,6 +27,9 @@ public final class ContentTypes {
   private static final Pattern MEDIA_TYPE =
       Pattern.compile(
           TOKEN + "/" + TOKEN + "(\\s*;\\s*" + TOKEN + "=(" + TOKEN + "|\"[ -!#-\\[\\]-~]*\"))*");
+
+  /** Matching the pattern for each key would take an eighth of a listing's time. */
+  private static final Set<String> USUAL = Set.of(TEXT, "text/plain", JSON, OCTETS);
 
   private ContentTypes() {}
 
@@ -59,7 +63,7 @@ public final class ContentTypes {
   }
 
   private static String checked(String type) {
-    if (type.length() > LENGTH_MAX || !MEDIA_TYPE.matcher(type).matches()) {
+    if (!isWellFormed(type)) {
       throw unsupported("Malformed Content-Type header. Example: text/plain; charset=utf-8.");
     }
     if (essence(type).startsWith("multipart/")) {
@@ -85,8 +89,13 @@ public final class ContentTypes {
     return companion
         .filter(ByteString::isValidUtf8)
         .map(ByteString::toStringUtf8)
-        .filter(type -> type.length() <= LENGTH_MAX && MEDIA_TYPE.matcher(type).matches())
+        .filter(ContentTypes::isWellFormed)
         .orElseGet(() -> byContent(value));
+  }
+
+  private static boolean isWellFormed(String type) {
+    return USUAL.contains(type)
+        || (type.length() <= LENGTH_MAX && MEDIA_TYPE.matcher(type).matches());
   }
 
   /**

@@ -92,11 +92,12 @@ public final class PagedRange {
                 request.setRevision(part.getHeader().getRevision());
               }
               for (KeyValue pair : part.getKvsList()) {
-                if (!isPassed(pair) && !reader.test(pair)) {
+                byte[] key = pair.getKey().toByteArray();
+                if (!isPassed(key) && !reader.test(pair)) {
                   return CompletableFuture.completedStage(true);
                 }
-                if (!isPassed(pair)) {
-                  skip(pair.getKey());
+                if (!isPassed(key)) {
+                  position = Arrays.copyOf(key, key.length + 1);
                 }
               }
               return part.getMore()
@@ -105,7 +106,7 @@ public final class PagedRange {
             });
   }
 
-  private boolean isPassed(KeyValue pair) {
-    return Arrays.compareUnsigned(pair.getKey().toByteArray(), position) < 0;
+  private boolean isPassed(byte[] key) {
+    return Arrays.compareUnsigned(key, position) < 0;
   }
 }
