@@ -156,7 +156,13 @@ class CloudGatewayIT extends CloudApplication {
     settings.put("eureka.client.enabled", true);
     settings.put("eureka.client.fetch-registry", false);
     settings.put("eureka.instance.instance-id", "${random.uuid}");
+    settings.put("holdfast.config.publish-schema", "true");
     start(Complete.class);
+    awaitSchema();
+    assertFalse(plansRestart("eureka.client.registry-fetch-interval-seconds", "7"));
+    assertFalse(plansRestart("eureka.instance.metadata-map.color", "green"));
+    assertTrue(plansRestart("eureka.instance.metadata-map.zone", "west"));
+    assertTrue(plansRestart("eureka.client.region", "west"));
     List<InstanceStatus> beforeRegistrations = new CopyOnWriteArrayList<>();
     context.addApplicationListener(
         (ApplicationEvent event) -> {

@@ -18,6 +18,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
 import org.springframework.boot.context.properties.bind.BindMethod;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -169,12 +170,20 @@ final class GroupTarget implements Target {
   public List<Declaration> declarations() {
     Set<String> ofPools = beans.pools.updatedOf(beanName);
     boolean refreshes = beans.updater.refresh().isEnabled();
-    return List.of(
+    boolean recreates = LibraryUse.hasScopedUser(beans, beanName);
+    Declaration group =
         new Declaration.Group(
             prefix,
             bindable,
             scoped || isUpdated() || isUnused() || (isOwnBean(type) && rebinding.get().isPresent()),
-            name -> ofPools.contains(name) || (refreshes && LibraryUse.isReadAgain(name))));
+            name ->
+                ofPools.contains(name) || (refreshes && LibraryUse.isKnownAsLive(name, recreates)));
+    return prefix.equals("eureka.instance")
+        ? List.of(
+            group,
+            new Declaration.Value(
+                "${" + LibraryUse.EUREKA_ZONE + ":}", TypeDescriptor.valueOf(String.class), false))
+        : List.of(group);
   }
 
   @Override

@@ -51,6 +51,9 @@ final class LibraryUse {
   private static final Pattern OF_EUREKA =
       Pattern.compile("eureka\\.(?!instance.metadatamap.zone|client.(availabilityzones|region)).*");
 
+  /** The one entry of Eureka's metadata that needs a restart. */
+  static final String EUREKA_ZONE = "eureka.instance.metadata-map.zone";
+
   /**
    * Matches the Resilience4j properties that always need a restart. Spring Cloud's circuit breaker
    * factories read them only once, even if the Resilience4j registry is recreated.
@@ -81,15 +84,25 @@ final class LibraryUse {
     this.rebinding = rebinding;
   }
 
-  static boolean isReadAgain(String uniform) {
-    return READ_AGAIN_BY_SPRING.matcher(uniform).matches();
+  /**
+   * Whether a property is known to take effect without a restart.
+   *
+   * @param recreates whether a refresh-scoped bean uses its properties bean
+   */
+  static boolean isKnownAsLive(String uniform, boolean recreates) {
+    return READ_AGAIN_BY_SPRING.matcher(uniform).matches()
+        || (recreates && OF_EUREKA.matcher(uniform).matches());
+  }
+
+  static boolean hasScopedUser(BeanTracker beans, String name) {
+    return Stream.of(beans.factory.getDependentBeans(name)).anyMatch(user -> isScoped(beans, user));
   }
 
   private boolean isSprings() {
     return type.getName().startsWith("org.springframework.");
   }
 
-  private boolean isScoped(String user) {
+  private static boolean isScoped(BeanTracker beans, String user) {
     return beans.definition(user).filter(one -> "refresh".equals(one.getScope())).isPresent();
   }
 
@@ -103,7 +116,7 @@ final class LibraryUse {
    */
   List<StartupRead> users(Values beforeChange, String title) {
     for (String user : beans.factory.getDependentBeans(name)) {
-      if (!isScoped(user)) {
+      if (!isScoped(beans, user)) {
         users.putIfAbsent(user, new StartupRead(title, beforeChange));
       }
     }
@@ -127,11 +140,9 @@ final class LibraryUse {
    */
   boolean takesEffect(String uniform, List<Field> fields) {
     List<String> all = List.of(beans.factory.getDependentBeans(name));
-    List<String> lasting = all.stream().filter(user -> !isScoped(user)).toList();
+    List<String> lasting = all.stream().filter(user -> !isScoped(beans, user)).toList();
     boolean recreates = lasting.size() < all.size();
-    boolean known =
-        isReadAgain(uniform)
-            || (recreates && (lasting.isEmpty() || OF_EUREKA.matcher(uniform).matches()));
+    boolean known = isKnownAsLive(uniform, recreates) || (recreates && lasting.isEmpty());
     if ((!known && isSprings()) || KEPT_BY_SPRING.matcher(uniform).matches()) {
       return false;
     }
