@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Times the REST routes, etcd's calls and the commands on a member from "holdfast init", as the number of applications grows. Prints
-# a Markdown table, with the operations that take the most CPU time of the member first.
+# a Markdown table, with the operations that take the most CPU time of the member first. Then it measures an unrelated put with
+# a webhook for each application, and with a waiting draft of their shared layer.
 #
 #   integration-tests/benchmarks/measure-operations.sh [--sizes 10,1000] [--rounds 5] [--only REGEX]
 #

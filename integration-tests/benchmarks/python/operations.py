@@ -22,6 +22,8 @@ from typing import Any
 PROPERTIES = 50
 PASSWORD = "a password for measurements"
 GATEWAY = "/v3/"
+WEBHOOKS = "holdfast/webhooks/secret/"
+PUTS = 500
 
 
 class Member:
@@ -171,6 +173,37 @@ def requests(member: Member, turn: int) -> Iterator[tuple[str, str, object]]:
         yield "POST", GATEWAY + call, message
 
 
+def put_cost(member: Member) -> float:
+    """Returns the milliseconds of CPU time for an unrelated put. The pauses let background tasks run after each one."""
+    time.sleep(2)
+    cpu = member.cpu_millis()
+    for number in range(PUTS):
+        member.send("PUT", "keys/other/unrelated", str(number))
+        time.sleep(0.005)
+    return (member.cpu_millis() - cpu) / PUTS
+
+
+def compare_unrelated_puts(member: Member, size: int, set_webhook: Callable[[], object]) -> None:
+    """Alternates between no other work, a webhook for each application, and a draft of their shared layer."""
+    set_webhook()
+    definition = member.send("GET", f"keys/{WEBHOOKS}model").decode()
+    hooks = {"key": encoded(WEBHOOKS), "range_end": encoded(WEBHOOKS[:-1] + "0")}
+    costs: dict[str, list[float]] = {"nothing else": [], f"{size:,} webhooks": [], "a waiting shared draft": []}
+    alone, with_hooks, with_draft = costs.values()
+    for turn in range(3):
+        for number in range(size):
+            member.send("PUT", f"keys/{WEBHOOKS}app{number}", definition.replace("config/app0/", f"config/app{number}/"))
+        with_hooks.append(put_cost(member))
+        member.send("POST", GATEWAY + "kv/deleterange", hooks)
+        alone.append(put_cost(member))
+        draft = {"name": f"waiting{turn}", "target": "config/kafka/", "changes": changes({"config/kafka,prod/brokers": turn})}
+        member.send("POST", "rollouts", draft)
+        with_draft.append(put_cost(member))
+        member.send("DELETE", f"rollouts/waiting{turn}")
+    for title, samples in costs.items():
+        print(f"An unrelated put with {title}: {statistics.median(samples):.2f} ms of CPU time")
+
+
 COMMANDS = """
 put other/key {size}
 get config/app0/ --prefix
@@ -266,6 +299,9 @@ def main() -> None:
     for title in sorted(samples, key=lambda one: medians(one, sizes[-1]), reverse=True):
         if re.search(options.only, title):
             print(f"| `{title}` |" + "".join(" {:,.1f} / {:,.1f} |".format(*medians(title, size)) for size in sizes))
+    if re.search(options.only, "unrelated put"):
+        command = [options.launcher, "webhook", "set", "model", "--url-file", "url", "--application", "app0"]
+        compare_unrelated_puts(Member(options.pid), sizes[-1], partial(run, command, options.directory))
 
 
 def run(command: list[str], directory: Path) -> None:
