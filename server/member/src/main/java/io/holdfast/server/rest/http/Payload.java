@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.holdfast.server.memory.MemoryBudget;
 import io.holdfast.server.rest.stream.JsonPieces;
 import io.holdfast.server.rest.stream.PacedWriter;
-import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import java.util.Iterator;
 import java.util.OptionalLong;
@@ -39,8 +38,7 @@ public record Payload(String type, OptionalLong length, long heldBytes, Consumer
         OptionalLong.of(bytes.size()),
         bytes.size(),
         bytes.size() <= MemoryBudget.SMALL_BYTES
-            ? exchange ->
-                exchange.response().end(Buffer.buffer(Unpooled.wrappedBuffer(bytes.toByteArray())))
+            ? exchange -> exchange.response().end(Buffer.buffer(bytes.toByteArray()))
             : exchange -> exchange.write(PacedWriter.chunks(bytes), true));
   }
 
