@@ -1,12 +1,19 @@
 package io.holdfast.server.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.holdfast.server.app.FrameworkHttp;
+import io.holdfast.server.auth.Caller;
+import io.holdfast.server.configuration.api.ResourceServices;
+import io.holdfast.server.error.EtcdError;
+import io.holdfast.server.error.StoreException;
 import io.holdfast.server.grpc.ChangingRoles;
+import io.holdfast.server.grpc.ClientApi;
 import io.holdfast.server.grpc.LiveMember;
 import io.holdfast.server.grpc.listener.Protection;
+import io.holdfast.server.member.replica.ClientWork;
 import io.holdfast.server.pem.KeyFiles;
 import io.holdfast.server.rest.http.ServedMember;
 import io.holdfast.server.tls.TestAuthority;
@@ -20,6 +27,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -97,6 +106,30 @@ class IdentitiesTest {
     }
     long entries = Long.parseLong(token("ann", "secret").split("\\.", -1)[1]) - before;
     assertTrue(entries >= 1 && entries < 20, entries + " entries");
+  }
+
+  /** As on a member that recognizes a token before it has applied the new password. */
+  @Test
+  void aReadOfApplicationsEndsWithItsCallersPassword() throws Exception {
+    String[] root = {"Authorization", token("root", "pä:ss")};
+    post("/v3/auth/user/add", "{\"name\":\"eve\",\"password\":\"first\"}", root);
+    ClientApi.UseCases useCases = member.served().useCases();
+    Caller eve = useCases.auth().recognize(token("eve", "first"));
+    ClientWork work = useCases.extensions().get(ResourceServices.class).work();
+    post("/v3/auth/role/add", "{\"name\":\"unrelated\"}", root);
+    assertEquals(
+        "read", work.respond(eve, Optional.empty(), store -> "read").toCompletableFuture().join());
+
+    post("/v3/auth/user/changepw", "{\"name\":\"eve\",\"password\":\"second\"}", root);
+    CompletionException refused =
+        assertThrows(
+            CompletionException.class,
+            () ->
+                work.respond(eve, Optional.empty(), store -> "read").toCompletableFuture().join());
+    assertEquals(EtcdError.AUTH_REVISION_OLD, ((StoreException) refused.getCause()).error());
+    assertThrows(
+        CompletionException.class,
+        () -> useCases.auth().userRoles(eve, "eve").toCompletableFuture().join());
   }
 
   @Test

@@ -367,10 +367,11 @@ public final class Applier implements StateMachine {
     lessor.reload(state.backend().bucket(LEASE_BUCKET));
     members.load(state.backend().bucket(MemberDirectory.BUCKET));
     alarms.load(state.backend().bucket(ALARM_BUCKET));
+    // Which users were deleted in between, or have another password, the snapshot does not tell.
+    // The tokens end first, so that none is recognized at the snapshot's auth revision.
+    tokens.endAll();
     auth.load(state.backend().bucket(AuthStore.BUCKET));
     encryption.load(state.backend().bucket(EncryptionBook.BUCKET));
-    // Which users were deleted in between, or have another password, the snapshot does not tell.
-    tokens.endAll();
     adopt(state.backend(), state.store());
     state.attachTo(lessor);
     listeners.forEach(listener -> listener.stateReplaced(state.store()));

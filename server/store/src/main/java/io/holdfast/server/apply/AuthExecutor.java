@@ -31,11 +31,10 @@ final class AuthExecutor {
     } else if (change instanceof Command.UserAdd add) {
       store.addUser(add.name(), add.passwordHash(), add.noPassword());
     } else if (change instanceof Command.UserDelete delete) {
-      store.deleteUser(delete.name());
-      tokens.endUser(delete.name());
+      tokens.endUser(delete.name(), () -> store.deleteUser(delete.name()));
     } else if (change instanceof Command.UserChangePassword password) {
-      store.changePassword(password.name(), password.passwordHash());
-      tokens.endUser(password.name());
+      tokens.endUser(
+          password.name(), () -> store.changePassword(password.name(), password.passwordHash()));
     } else if (change instanceof Command.UserGrantRole grant) {
       store.grantRole(grant.user(), grant.role());
     } else if (change instanceof Command.UserRevokeRole revoke) {

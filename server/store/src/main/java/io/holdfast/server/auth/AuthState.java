@@ -260,6 +260,17 @@ public final class AuthState {
         : known.authRevision() >= user.credentialRevision();
   }
 
+  /** Throws AUTH_REVISION_OLD if a new password has ended the token since it was recognized. */
+  public void checkSamePassword(Caller caller) {
+    if (enabled
+        && caller instanceof Caller.SignedIn known
+        && !known.tokenId().isEmpty()
+        && users.containsKey(known.user())
+        && known.authRevision() < users.get(known.user()).credentialRevision()) {
+      throw EtcdError.AUTH_REVISION_OLD.asException();
+    }
+  }
+
   /** The same caller by today's users. */
   public Caller.SignedIn renewed(Caller.SignedIn known) {
     return known.at(revision);

@@ -60,8 +60,12 @@ public final class TokenBook {
     tokens.remove(ByteBuffer.wrap(digest));
   }
 
-  /** Ends all tokens of a user. */
-  public synchronized void endUser(String user) {
+  /**
+   * Changes a user and ends the user's tokens in one step, so that no request finds such a token
+   * after it has seen the change. No token ends if the change throws.
+   */
+  public synchronized void endUser(String user, Runnable change) {
+    change.run();
     tokens.values().removeIf(token -> token.user.equals(user));
   }
 

@@ -264,6 +264,34 @@ class AuthApplierTest {
     assertEquals(Optional.empty(), use(token));
   }
 
+  /** A request that found the token at the new revision would pass every later check. */
+  @Test
+  void aTokenIsNeverFoundAtTheRevisionThatEndsIt() throws InterruptedException {
+    for (Command change :
+        List.of(new Command.UserChangePassword(ALICE, "other"), new Command.UserDelete(ALICE))) {
+      Token token = new Token("secret", signIn(ALICE, Token.digest("secret")));
+      long before = state.applier.auth().revision();
+      Thread loop = new Thread(() -> state.run(change));
+      synchronized (state.tokens) {
+        loop.start();
+        while (loop.isAlive() && loop.getState() != Thread.State.BLOCKED) {
+          Thread.onSpinWait();
+        }
+        assertEquals(Optional.of(ALICE), use(token));
+        assertEquals(before, state.applier.auth().revision());
+      }
+      loop.join();
+      assertEquals(Optional.empty(), use(token));
+    }
+  }
+
+  @Test
+  void aRefusedDeletionEndsNoToken() {
+    Token token = new Token("secret", signIn("root", Token.digest("secret")));
+    state.refusal(new Command.UserDelete("root"));
+    assertEquals(Optional.of("root"), use(token));
+  }
+
   @Test
   void nobodySignsInWithoutAPasswordOrByAnOldOne() {
     state.run(root(), new Command.UserAdd("certified", "", true));

@@ -30,7 +30,7 @@ class TokenBookTest {
     book.assign(digest(1), "alice", 0);
     book.assign(digest(2), "alice", 0);
     book.assign(digest(3), "bob", 0);
-    book.endUser("alice");
+    book.endUser("alice", () -> {});
     assertEquals(Optional.empty(), book.use(digest(1), 1));
     assertEquals(Optional.of("bob"), book.use(digest(3), 1));
     book.endAll();

@@ -83,6 +83,7 @@ public final class ClientWork {
   public <T> CompletionStage<T> run(
       Caller caller, BooleanSupplier gone, Function<StoreView, T> work) {
     return run(
+        caller,
         new Request<>(caller.describe(), gone, Optional.empty(), budget.workBytesMax(), work));
   }
 
@@ -93,7 +94,7 @@ public final class ClientWork {
    */
   public <T> CompletionStage<T> respond(
       Caller caller, Optional<ResponseMemory> memory, Function<StoreView, T> work) {
-    return run(ofCall(caller, memory, work));
+    return run(caller, ofCall(caller, memory, work));
   }
 
   /** Like {@link #respond}, for work that reads nothing from the store, and so needs no leader. */
@@ -147,8 +148,8 @@ public final class ClientWork {
         work);
   }
 
-  private <T> CompletionStage<T> run(Request<T> request) {
-    return shortWork.reads.read(true, false, store -> request).thenCompose(this::start);
+  private <T> CompletionStage<T> run(Caller caller, Request<T> request) {
+    return shortWork.reads.confirmFor(caller).thenCompose(confirmed -> start(request));
   }
 
   private <T> CompletionStage<T> start(Request<T> request) {

@@ -1,5 +1,6 @@
 package io.holdfast.server.member.replica;
 
+import io.holdfast.server.auth.Caller;
 import io.holdfast.server.backend.CorruptRecordException;
 import io.holdfast.server.error.Causes;
 import io.holdfast.server.error.EtcdError;
@@ -94,6 +95,20 @@ public final class ReadPath {
   <T> CompletionStage<T> readOnWorker(
       Optional<ResponseMemory> memory, BiFunction<MvccStore, ResultMeter, T> reader) {
     return start(false, Effort.LONG, memory, reader);
+  }
+
+  /**
+   * Completes when everything acknowledged before now is applied here. Fails with AUTH_REVISION_OLD
+   * if that has ended the caller's token, which was recognized before this member had caught up.
+   */
+  CompletionStage<Caller> confirmFor(Caller caller) {
+    return read(
+        true,
+        false,
+        store -> {
+          member.applier().auth().checkSamePassword(caller);
+          return caller;
+        });
   }
 
   /** Completes when everything acknowledged before now is applied here. */

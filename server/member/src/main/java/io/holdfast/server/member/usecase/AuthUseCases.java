@@ -466,6 +466,7 @@ public final class AuthUseCases implements AuthService {
         true,
         store -> {
           AuthState state = state();
+          state.checkSamePassword(caller);
           state.checkRoot(caller);
           return new Response<>(
               member.header(store.currentRevision()), AccessList.of(state, filter));
@@ -510,6 +511,7 @@ public final class AuthUseCases implements AuthService {
         false,
         store -> {
           AuthState state = state();
+          state.checkSamePassword(caller);
           state.checkSignedIn(caller);
           return new Response<>(member.header(store.currentRevision()), reader.apply(state, known));
         });
