@@ -105,6 +105,12 @@ class LastingValuesTest extends GitOpsFixture {
   }
 
   @Test
+  void aTemporaryKeyIsNoDriftAfterAPull() {
+    pull().exits(0);
+    plan("--exit-code").exits(0);
+  }
+
+  @Test
   void anExport() {
     assertEquals(
         "cache=warm\nlevel=INFO\n",

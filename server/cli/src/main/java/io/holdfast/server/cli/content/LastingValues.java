@@ -71,6 +71,11 @@ public record LastingValues(SortedMap<Bytes, Optional<KeyContent>> byKey) {
     byKey.forEach((key, lasting) -> keys.compute(key, (same, temporary) -> lasting.orElse(null)));
   }
 
+  /** Whether a temporary change has added a key, which its deadline deletes. */
+  public boolean isAdded(Bytes key) {
+    return byKey.containsKey(key) && byKey.get(key).isEmpty();
+  }
+
   /** Returns those of the keys with one of these prefixes. */
   public LastingValues under(List<String> prefixes) {
     return new LastingValues(

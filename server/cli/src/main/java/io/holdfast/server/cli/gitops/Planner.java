@@ -551,7 +551,7 @@ final class Planner {
               (profile, revision) -> false,
               this::isEncrypted)
           .deletions().stream()
-              .filter(change -> !deleted.contains(change))
+              .filter(change -> !deleted.contains(change) && !lasting.isAdded(change.key()))
               .map(change -> change.key().asUtf8())
               .sorted()
               .toList();

@@ -128,6 +128,7 @@ public final class PullCommand implements Callable<Integer> {
 
   private final Set<String> foldedNames = new HashSet<>();
   private boolean incomplete;
+  private boolean declaredSecrets;
 
   /**
    * For each key of the application being pulled, whether the store considers its value a secret.
@@ -180,6 +181,12 @@ public final class PullCommand implements Callable<Integer> {
             pullAll(store, access, published, List.of(Layer.SHARED));
           }
           pullAll(store, access, published, names);
+          if (declaredSecrets) {
+            note(
+                "listed these secrets in "
+                    + Unmanaged.FILE
+                    + "; commit it, so that --prune keeps them");
+          }
           return incomplete ? ExitCodes.FAILED : 0;
         });
   }
@@ -386,7 +393,7 @@ public final class PullCommand implements Callable<Integer> {
     } catch (IOException failed) {
       throw CommandFailure.failed("cannot write " + file + ": " + Reasons.of(failed), "");
     }
-    note("listed these secrets in " + Unmanaged.FILE + "; commit it, so that --prune keeps them");
+    declaredSecrets = true;
   }
 
   /** Returns whether a key is unmanaged. A document is unmanaged if all its entries are. */
