@@ -367,8 +367,7 @@ public final class Applier implements StateMachine {
     lessor.reload(state.backend().bucket(LEASE_BUCKET));
     members.load(state.backend().bucket(MemberDirectory.BUCKET));
     alarms.load(state.backend().bucket(ALARM_BUCKET));
-    // Which users were deleted in between, or have another password, the snapshot does not tell.
-    // The tokens end first, so that none is recognized at the snapshot's auth revision.
+    // The snapshot may have deleted any user, or changed any password. End the tokens before that.
     tokens.endAll();
     auth.load(state.backend().bucket(AuthStore.BUCKET));
     encryption.load(state.backend().bucket(EncryptionBook.BUCKET));
