@@ -138,6 +138,7 @@ public final class RestApi {
   /** The member serves from now on. */
   public void open(ServedMember member) {
     ClientApi.UseCases useCases = member.useCases();
+    restApi.forgetShortcuts();
     open =
         new Open(
             member,

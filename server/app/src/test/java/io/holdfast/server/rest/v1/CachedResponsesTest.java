@@ -142,11 +142,9 @@ class CachedResponsesTest {
 
   @Test
   void aRepeatedRequestSkipsQuarkusRest() throws Exception {
-    // Shortcuts outlast the members of other tests.
-    String route = ENVIRONMENT + ",first";
-    http.get(route);
+    http.get(ENVIRONMENT);
     inResource.clear();
-    repeated(route);
+    repeated(ENVIRONMENT);
     assertEquals(List.of(true, false, false), inResource);
   }
 

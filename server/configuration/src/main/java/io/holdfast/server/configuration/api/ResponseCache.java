@@ -107,7 +107,7 @@ public final class ResponseCache implements AppliedListener {
     List<?> key = keyOf.apply(exchange);
     Optional<Entry> withoutTurn = findSmall(exchange, key);
     if (withoutTurn.isPresent()) {
-      exchange.offer(later -> of(later).repeat(later, keyOf.apply(later)));
+      exchange.offer(later -> repeat(later, keyOf.apply(later)));
     }
     // The requests before this one may build the response while it waits for its turn.
     Supplier<CompletionStage<Response>> inTurn =
@@ -118,10 +118,6 @@ public final class ResponseCache implements AppliedListener {
                     turn ->
                         reuse(exchange, find(exchange, key), () -> build(exchange, key, build)));
     return reuse(exchange, withoutTurn, inTurn);
-  }
-
-  private static ResponseCache of(Exchange exchange) {
-    return exchange.useCases().extensions().get(ResourceServices.class).responses();
   }
 
   /** The responses can have secrets, and an ETag would make browsers and proxies keep them. */

@@ -36,6 +36,11 @@ public final class ApiGate {
     this.requestBytesMax = requestBytesMax;
   }
 
+  /** Call it before another member is served, because a shortcut belongs to one member. */
+  public void forgetShortcuts() {
+    shortcuts.clear();
+  }
+
   public void addTo(Router router) {
     router.route(ROOT + "/*").handler(routing -> admit(routing, () -> shortcuts.route(routing)));
   }

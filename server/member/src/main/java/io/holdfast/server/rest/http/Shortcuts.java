@@ -18,7 +18,7 @@ public final class Shortcuts {
   private static final int ENTRIES_MAX = 2_000;
   private static final int REQUEST_CHARS_MAX = 400;
 
-  /** Outlives the request that offered it, so it must not refer to it, or to its member. */
+  /** Outlives the request that offered it, so it must not refer to that request. */
   public interface Shortcut {
     /**
      * Returns a response whose entity, if it has one, is a small {@link Payload}. Returns empty if
@@ -31,6 +31,10 @@ public final class Shortcuts {
       CacheBuilder.newBuilder().maximumSize(ENTRIES_MAX).<String, Shortcut>build().asMap();
 
   Shortcuts() {}
+
+  void clear() {
+    byRequest.clear();
+  }
 
   void offer(HttpServerRequest request, String accept, Shortcut shortcut) {
     String key = keyOf(request, accept);
