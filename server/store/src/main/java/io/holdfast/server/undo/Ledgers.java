@@ -4,20 +4,16 @@ import io.holdfast.server.mvcc.Key;
 import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.WriteTxn;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Keeps the undo log within its size limits by evicting history. Every choice follows from the
@@ -206,26 +202,9 @@ final class Ledgers {
     }
   }
 
-  boolean hasEntriesUnder(Key prefix) {
-    return overlapping(prefix).stream().anyMatch(one -> one.entries > 0);
-  }
-
-  /** Returns the layers that can have a key with this prefix, in their order. */
-  private List<Ledger> overlapping(Key prefix) {
-    byte[] bytes = prefix.bytes();
-    KeyRange keys = KeyRange.prefix(bytes);
-    return Stream.concat(
-            IntStream.range(1, bytes.length)
-                .mapToObj(length -> byLayer.get(Key.of(Arrays.copyOf(bytes, length))))
-                .filter(Objects::nonNull),
-            byLayer.tailMap(prefix).values().stream().takeWhile(one -> keys.contains(one.layer)))
-        .toList();
-  }
-
-  /** Removes all entries of the layers that can have a key with this prefix. */
-  void purgeUnder(Key prefix) {
-    overlapping(prefix).forEach(this::empty);
-    save();
+  boolean hasEntriesIn(KeyRange keys) {
+    return byLayer.values().stream()
+        .anyMatch(one -> one.entries > 0 && KeyRange.prefix(one.layer.bytes()).overlaps(keys));
   }
 
   /** Removes all entries of the matching layers. */

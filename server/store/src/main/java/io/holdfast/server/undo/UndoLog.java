@@ -6,6 +6,7 @@ import io.holdfast.server.backend.Bucket;
 import io.holdfast.server.error.EtcdError;
 import io.holdfast.server.error.StoreException;
 import io.holdfast.server.mvcc.Key;
+import io.holdfast.server.mvcc.KeyRange;
 import io.holdfast.server.mvcc.KeyValue;
 import io.holdfast.server.mvcc.MvccStore;
 import io.holdfast.server.mvcc.ValueSeal;
@@ -256,7 +257,7 @@ public final class UndoLog {
    * roles that can read the prefix now keep access.
    */
   public void handOver(Key prefix, AuthState auth, Optional<String> newOwner) {
-    if (ledgers.hasEntriesUnder(prefix)) {
+    if (ledgers.hasEntriesIn(KeyRange.prefix(prefix.bytes()))) {
       Map<String, Role> roles = new TreeMap<>(auth.roles());
       // Roles that can read the prefix keep access to its old history. Exclude the new tenant's
       // owner role if no user has it yet: it was probably just created for this tenant, and nobody
@@ -271,7 +272,8 @@ public final class UndoLog {
 
   /** Removes the entries of every layer that can hold keys with this prefix. */
   public void purge(Key prefix) {
-    ledgers.purgeUnder(prefix);
+    KeyRange keys = KeyRange.prefix(prefix.bytes());
+    ledgers.purge(layer -> KeyRange.prefix(layer.bytes()).overlaps(keys));
   }
 
   /** Removes the entries of an application, given by its prefix, with those of its profiles. */
